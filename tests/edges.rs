@@ -9,7 +9,7 @@ use std::fs;
 use engine::systems::{Engine, SystemEntry};
 use scenarios::Scenario;
 use sim::observers::coverage::{EDGES, Moment};
-use sim::{Action, ActionKind, Case, Time, When};
+use sim::{Action, ActionKind, Case, RunOptions, Time, When};
 
 use support::{directory, json, stdout, vopr};
 
@@ -32,7 +32,7 @@ fn case(seed: u64) -> Case {
 }
 
 fn edges(engine: &mut Engine, case: &Case) -> BTreeMap<u32, Moment> {
-    engine.run(case, false);
+    engine.run(case, RunOptions::PLAIN);
     let all = engine.reached().iter().copied().zip(engine.moments().iter().copied());
     let edges: BTreeMap<_, _> = all.filter(|(slot, _)| *slot >= EDGES.start).collect();
     assert!(edges.len() > 100, "{} edges", edges.len());

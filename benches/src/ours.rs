@@ -1,7 +1,7 @@
 //! This simulator with its reference protocol: replicas, network, disks, clocks, clients, all invariants and coverage.
 
 use sim::plan::{ActionKind, Target, Trigger, When};
-use sim::{Action, Case, Config, ReplicaId, ReplicaSet, Verdict, World};
+use sim::{Action, Case, Config, ReplicaId, ReplicaSet, RunOptions, Verdict, World};
 use vsr::Vsr;
 
 use crate::Contender;
@@ -40,7 +40,7 @@ impl Ours {
             actions: vec![crash],
             bugs: Vec::new(),
             marks: Vec::new(),
-            ignored: Vec::new(),
+            ..Case::default()
         };
         case.check().expect("the case can be run");
         Ours { world: World::new(), case }
@@ -50,7 +50,7 @@ impl Ours {
 impl Contender for Ours {
     fn run(&mut self, seed: u64) -> u64 {
         self.case.seed = seed;
-        let outcome = self.world.run(&self.case, false);
+        let outcome = self.world.run(&self.case, RunOptions::PLAIN);
         assert_eq!(outcome.verdict, Verdict::Passed, "seed {seed}");
         assert_eq!(outcome.actions_done, 1, "seed {seed}: the primary crashed");
         assert!(outcome.committed >= u64::from(w::REQUESTS), "seed {seed}: {} committed", outcome.committed);

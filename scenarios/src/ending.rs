@@ -1,7 +1,6 @@
 //! Which runs of a scenario get the failover phase, and whether their stalls are confirmed.
 
 use sim::protocol::fault::FaultFamily;
-use sim::world::input::RunEnding;
 use sim::{Case, When};
 
 use crate::{Draw, Scenario};
@@ -13,8 +12,8 @@ const FAILOVERS_OF_SERVERS: u64 = 75;
 /// The same for plans of rounds, whose runs are often shorter than that phase.
 const FAILOVERS_AFTER_ROUNDS: u64 = 10;
 
-/// The ending of a case of this scenario. A run without faults stays one.
-pub fn ending_of(scenario: &Scenario, case: &Case) -> RunEnding {
+/// Whether a case of this scenario gets the failover phase. A run without faults stays one.
+pub fn tests_failover(scenario: &Scenario, case: &Case) -> bool {
     let is_promised = scenario.roster.is_none_or(|roster| roster.has_failover);
     let share = if scenario.roster.is_some() {
         FAILOVERS_OF_SERVERS
@@ -25,14 +24,14 @@ pub fn ending_of(scenario: &Scenario, case: &Case) -> RunEnding {
     };
     // A file that spells out its faults is run only a few times.
     let is_sampled = !scenario.own.rules.is_empty() || Draw::new(case.seed, "failover").chance(share);
-    let is_strict = scenario.own.has_deadline && scenario.own.copy_of.is_none();
     let has_faults = case
         .actions
         .iter()
         .any(|action| !matches!(action.what.fault().family(), FaultFamily::Client | FaultFamily::Plan));
-    RunEnding {
-        tests_failover: is_promised && is_sampled && has_faults,
-        confirms_stall: !is_strict,
-        ..RunEnding::default()
-    }
+    is_promised && is_sampled && has_faults
+}
+
+/// Whether a longer run has to confirm a stall. It need not if the user has stated the deadline.
+pub fn confirms_stalls(scenario: &Scenario) -> bool {
+    !scenario.own.has_deadline || scenario.own.copy_of.is_some()
 }

@@ -1,10 +1,10 @@
 //! Fits a scenario to a deployment that the user has described, such as a cluster of servers. The scenario gets the size of the
 //! deployment, and no action aims at a machine, a fault or an event that the deployment lacks.
 
+use sim::config::servers::ServerSettings;
 use sim::config::spec::Cluster;
 use sim::plan::{Detail, Target};
 use sim::protocol::observation::Fault;
-use sim::world::input::RunInput;
 use sim::{Action, ActionKind, Case, Mark, MessageKind, ReplicaId, ReplicaSet, Trigger, When};
 
 use crate::neutral::{self, ADMINISTRATION, IDLE, KILL, MIXED, PAUSE, POWER_LOSS};
@@ -190,13 +190,7 @@ impl Scenario {
         let Some(layout) = self.layout else { return case };
         let nodes = layout.nodes.unwrap_or(case.config.cluster.replicas);
         layout.resize(&mut case.config.cluster, nodes);
-        let mut input = RunInput::from(case);
-        // Stating them in every case would change its hash, and earlier releases would refuse it.
-        if neutral::server_settings(&input) != self.servers {
-            input.servers.stated = Some(self.servers);
-        }
-        input.servers.has_phases |= !layout.has_clients();
-        let mut case = Case::from(input);
+        case.servers = ServerSettings { has_phases: !layout.has_clients(), ..self.servers };
         let (spelled_out, kills) = (self.rule_actions(case.seed), self.own.script.is_some_and(|it| it.name == KILL));
         let fitted = |action: &Action| match action.what {
             _ if spelled_out.contains(&Some(*action)) => Some(*action),

@@ -330,7 +330,7 @@ impl Scenario {
             is_named: false,
             layout: None,
             roster: None,
-            servers: neutral::unstated_settings(entry.name),
+            servers: neutral::usual_settings(entry.name),
         }
     }
 
@@ -628,7 +628,7 @@ impl Scenario {
             actions,
             bugs: bugs.to_vec(),
             marks,
-            ignored: Vec::new(),
+            ..Case::default()
         })
     }
 }

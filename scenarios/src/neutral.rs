@@ -6,7 +6,6 @@ use sim::config::servers::ServerSettings;
 use sim::config::spec::Workload;
 use sim::plan::Target;
 use sim::protocol::observation::Fault;
-use sim::world::input::RunInput;
 use sim::{Action, ActionKind, ClientId, Config, Mark, MessageKind, ReplicaId, ReplicaSet, Time, Trigger};
 
 use crate::script::{after, at, ms};
@@ -208,14 +207,9 @@ impl Scenario {
     }
 }
 
-/// The settings of servers in a run.
-pub fn server_settings(input: &RunInput) -> ServerSettings {
-    input.servers.stated.unwrap_or_else(|| unstated_settings(&input.plain.scenario))
-}
-
-/// Those of a case or a file that states none. Earlier releases stored only the scenario's name.
-pub(crate) fn unstated_settings(scenario: &str) -> ServerSettings {
-    if Scenario::is_neutral(scenario) { ServerSettings::NEUTRAL } else { ServerSettings::USUAL }
+/// The settings of servers in a scenario that states none.
+pub fn usual_settings(scenario: &str) -> ServerSettings {
+    if Scenario::is_neutral(scenario) { ServerSettings::neutral() } else { ServerSettings::default() }
 }
 
 /// The clients are busy until the faults end.

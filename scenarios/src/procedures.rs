@@ -67,10 +67,8 @@ impl Procedure {
         };
         // A server reads what it has written only when it starts.
         let restart = ActionKind::RollingRestart {};
-        all.extend(
-            ((self == Procedure::Upgrade || draw.chance(50)) && admits(scenario, &restart.into())).then_some(restart),
-        );
-        all.into_iter().map(|named| at(begin, ActionKind::from(named))).collect()
+        all.extend(((self == Procedure::Upgrade || draw.chance(50)) && admits(scenario, &restart)).then_some(restart));
+        all.into_iter().map(|named| at(begin, named)).collect()
     }
 }
 

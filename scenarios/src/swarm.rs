@@ -174,7 +174,7 @@ impl Scenario {
             actions: Vec::new(),
             bugs: Vec::new(),
             marks: Vec::new(),
-            ignored: Vec::new(),
+            ..Case::default()
         };
         // Larger quorums are there for the liars.
         let is_needed = |part: &Part| part.is_in(&config.cluster) && *part != Part::Quorums;

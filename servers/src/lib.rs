@@ -2,7 +2,7 @@
 //!
 //! | folder | contents |
 //! |---|---|
-//! | `process` | a real process under the loader (`loader/`); all unsafe code of this crate is in its `raw.rs` |
+//! | `process` | a real process under the loader (`loader/`); all unsafe code of this crate is in its `raw.rs` and `same_traps.rs` |
 //! | `secrets` | finds the credentials of a cluster, and masks them |
 //! | `root` | the files that a machine starts with: those of the host, of a folder or of an archive |
 //! | `model` | files, TCP and ports, without processes |

@@ -13,7 +13,7 @@ use sim::observers::outcomes::ActionOutcome;
 use sim::observers::sites::{Deed, SiteVisit};
 use sim::plan::at_site::AtSite;
 use sim::plan::label::Label;
-use sim::{Action, ActionKind, Case, Plan, System, Target, When};
+use sim::{Action, ActionKind, Case, Plan, RunOptions, System, Target, When};
 
 /// Two nodes of `store.c`, which a shell starts.
 fn cluster() -> (tempfile::TempDir, &'static dyn Description) {
@@ -60,8 +60,8 @@ fn the_runs_of_a_search_equal_those_without_breakpoints() {
     let mut counts = Vec::new();
     for number in 1..=64 {
         let case = eventful(cluster, number);
-        let outcome = searching.run(&case, None, false);
-        assert_eq!(outcome, plain.run(&case, None, false), "run {number}");
+        let outcome = searching.run(&case, RunOptions::PLAIN);
+        assert_eq!(outcome, plain.run(&case, RunOptions::PLAIN), "run {number}");
         assert_eq!(searching.reached(), plain.reached(), "run {number}");
         assert!(searching.cut_off().is_none() && (searching.resumed() > 0) == (number > 1), "run {number}");
         assert!(searching.outcomes().actions().iter().all(|it| matches!(it, ActionOutcome::Done { .. })));
@@ -91,17 +91,17 @@ fn an_action_that_waits_in_vain_changes_nothing_and_a_visit_leads_back_to_its_fu
     let [stepped, without] = ["add", "no_such_function"].map(|name| {
         let name = Label::of(&format!("before the function `{name}`"));
         let when = AtSite { name, replica: None, count: u8::MAX, delay: 0 }.into();
-        plain.run(&case(cluster, vec![Action { when, what: hold }, at(200, ActionKind::Heal)]), None, false)
+        plain.run(&case(cluster, vec![Action { when, what: hold }, at(200, ActionKind::Heal)]), RunOptions::PLAIN)
     });
     assert_eq!(stepped, without);
 
-    searching.run(&case(cluster, vec![at(400, ActionKind::Heal)]), None, false);
+    searching.run(&case(cluster, vec![at(400, ActionKind::Heal)]), RunOptions::PLAIN);
     let visits = SiteVisit::of(searching.trace()).iter().filter(|it| it.situation.site.deed == Deed::Enter);
     assert!(visits.clone().count() > 5);
     for visit in visits {
         let branch = Action { when: When::At(visit.since), what: ActionKind::Branch { draws: 0 } };
         let actions = vec![branch, Action { when: visit.at_site.into(), what: hold }, at(400, ActionKind::Heal)];
-        plain.run(&case(cluster, actions), None, false);
+        plain.run(&case(cluster, actions), RunOptions::PLAIN);
         let outcome = plain.outcomes().actions()[1];
         assert!(
             matches!(outcome, ActionOutcome::Done { at, .. } if at <= visit.since + MILLISECOND),

@@ -8,7 +8,7 @@ use door::Servers;
 use scenarios::described::{Description, Inspection};
 use scenarios::{Draw, Scenario};
 use sim::base::time::MILLISECOND;
-use sim::{Action, ActionKind, Branch, Case, Onward, Plan, Runner, System, Target, When};
+use sim::{Action, ActionKind, Branch, Case, Onward, Plan, RunOptions, Runner, System, Target, When};
 
 /// Two nodes of the example for Maelstrom's workload `lin-kv`.
 fn cluster() -> &'static dyn Description {
@@ -51,8 +51,8 @@ fn a_branch_of_a_plan_and_one_of_a_bisection_continue_from_a_snapshot() {
     for (number, (case, branch)) in
         (1..=3).map(|end| (case(cluster, end), None)).chain((1..=3).map(bisected)).enumerate()
     {
-        let outcome = resuming.run(&case, branch, false);
-        assert_eq!(outcome, whole.run(&case, branch, false));
+        let outcome = resuming.run(&case, RunOptions { branch, ..RunOptions::PLAIN });
+        assert_eq!(outcome, whole.run(&case, RunOptions { branch, ..RunOptions::PLAIN }));
         assert_eq!(resuming.reached(), whole.reached());
         assert_eq!(resuming.resumed() > 0, number % 3 > 0, "run {number}");
         assert!(outcome.committed > 0 && !digests.contains(&outcome.digest), "{outcome:?}");
@@ -66,7 +66,7 @@ fn the_memory_of_the_processes_counts_against_the_limit_of_the_snapshots() {
     let mut world = cluster.world(Inspection::default());
     world.keep_snapshots(2, 1 << 20);
     for end in 1..=2 {
-        world.run(&case(cluster, end), None, false);
+        world.run(&case(cluster, end), RunOptions::PLAIN);
     }
     assert_eq!(world.resumed(), 0);
 }

@@ -6,15 +6,13 @@ use engine::execute::patience::patient_verdict;
 use engine::measure::bench::control::Control;
 use engine::search::explore::Exploration;
 use engine::search::targets::Target;
-use engine::stored::kmb::Kmb;
+use engine::stored::kmb::Failure;
 use engine::stored::known::Known;
 use engine::systems::{Engine, SystemEntry};
 use host::{Act, Host, Library, Start};
 use scenarios::Scenario;
 use sim::base::time::SECOND;
-use sim::world::input::RunInput;
-use sim::world::input::encoding::without_failover;
-use sim::{Case, MessageKind, Observation, Profile, ReplicaId, ReplicaSet, Verdict};
+use sim::{Case, MessageKind, Observation, Profile, ReplicaId, ReplicaSet, RunOptions, Verdict};
 use textbook_raft::library::Replica;
 use textbook_raft::message::Message;
 
@@ -148,7 +146,7 @@ fn rule(verdict: Verdict) -> &'static str {
 
 fn result(bug: &'static str, case: &Case) -> &'static str {
     BUG.set(bug);
-    rule(Engine::new(&FRAIL).run(case, false).verdict)
+    rule(Engine::new(&FRAIL).run(case, RunOptions::PLAIN).verdict)
 }
 
 #[test]
@@ -156,7 +154,11 @@ fn a_cluster_survives_a_failure_after_its_members_have_changed() {
     for case in ["long-outage", "after-change"].map(case) {
         assert_eq!(result("", &case), "passed");
         assert_eq!(result("needs-all-after-a-change", &case), NO_FAILOVER);
-        assert_eq!(result("needs-all-after-a-change", &without_failover(&case)), "passed", "as a stored case");
+        assert_eq!(
+            result("needs-all-after-a-change", &Case { tests_failover: false, ..case.clone() }),
+            "passed",
+            "as a stored case"
+        );
     }
 }
 
@@ -181,10 +183,10 @@ fn bft_consensus_goes_on_without_a_validator() {
     let system = const { &SystemEntry::of::<malachite_system::Malachite>() };
     let scenario = Scenario::from_toml(include_str!("libraries/validator-gone.toml")).unwrap();
     let mut case = Exploration::new(system, 1).case(&system.scenario(scenario), 1);
-    let result = |case: &Case| rule(Engine::new(system).run(case, false).verdict);
+    let result = |case: &Case| rule(Engine::new(system).run(case, RunOptions::PLAIN).verdict);
     assert_eq!(result(&case), "passed");
     case.bugs.push("proposer-awaited".into());
-    assert_eq!([result(&case), result(&without_failover(&case))], [NO_FAILOVER, "passed"]);
+    assert_eq!([result(&case), result(&Case { tests_failover: false, ..case.clone() })], [NO_FAILOVER, "passed"]);
     // Now the chain stays stopped when the validator is back, so the simpler cause is reported.
     case.bugs.push("no-catching-up".into());
     assert_eq!(result(&case), "a height is never decided");
@@ -202,31 +204,30 @@ fn a_longer_wait_tells_a_slow_core_from_a_stalled_one() {
     case.config.heal_at = 3 * SECOND;
     for (bug, later) in [("mourns", "passed"), ("needs-all-after-a-change", NO_FAILOVER)] {
         assert_eq!(result(bug, &case), NO_FAILOVER);
-        let mut longer = RunInput::from(&case);
-        longer.ending.waits_longer = true;
-        assert_eq!(rule(sim::runner::<Host<Frail>>().run_input(&longer, None, false).verdict), later);
+        let longer = RunOptions { waits_longer: true, ..RunOptions::PLAIN };
+        assert_eq!(rule(sim::runner::<Host<Frail>>().run(&case, longer).verdict), later);
     }
 }
 
 #[test]
 fn a_primary_that_has_missed_a_view_helps_the_others_to_leave_it() {
-    let case = Kmb::decode(include_bytes!("libraries/vsr-stale-primary.kmb")).unwrap().case;
-    assert_eq!(rule(vsr::world().run(&case, None, false).verdict), "passed");
+    let case = Failure::decode(include_bytes!("libraries/vsr-stale-primary.kmb")).unwrap().case;
+    assert_eq!(rule(vsr::world().run(&case, RunOptions::PLAIN).verdict), "passed");
     let planted = Case { bugs: vec!["left-behind-for-ever".into()], ..case };
-    assert_eq!(rule(vsr::world().run(&planted, None, false).verdict), NO_FAILOVER);
+    assert_eq!(rule(vsr::world().run(&planted, RunOptions::PLAIN).verdict), NO_FAILOVER);
 }
 
 #[test]
 fn waiting_clears_a_row_of_split_votes_but_not_an_outage_that_ends_only_with_its_fault() {
     const OUTAGE: &str = "a quorum that could serve does not";
     const FINDING: &str = "left a primary that it hears";
-    let mut unlucky = Kmb::decode(include_bytes!("libraries/raftbare-split-votes.kmb")).unwrap().case;
+    let mut unlucky = Failure::decode(include_bytes!("libraries/raftbare-split-votes.kmb")).unwrap().case;
     let engine = || Engine::new(const { &SystemEntry::of::<raftbare_system::Raftbare>() });
-    assert_eq!(rule(engine().run(&unlucky, false).verdict), OUTAGE);
+    assert_eq!(rule(engine().run(&unlucky, RunOptions::PLAIN).verdict), OUTAGE);
     // After the core has served, the returning replica meets finding 7.
     let known = Known::parse(engine().system(), include_str!("../raftbare/known.toml"), "known.toml").unwrap();
     assert_eq!(rule(patient_verdict(engine(), known, &unlucky)), FINDING);
-    unlucky.ignored.push(format!("needless_view_change: {FINDING}"));
+    unlucky.checks.ignore([format!("needless_view_change: {FINDING}")]);
     assert_eq!(rule(patient_verdict(engine(), Known::default(), &unlucky)), "passed");
     BUG.set("waits-for-zero");
     assert_eq!(rule(patient_verdict(Engine::new(&FRAIL), Known::default(), &case("no-zero"))), OUTAGE);
@@ -236,8 +237,8 @@ fn waiting_clears_a_row_of_split_votes_but_not_an_outage_that_ends_only_with_its
 fn a_core_owes_nothing_once_a_refused_change_of_the_members_takes_its_quorum() {
     let files: [&[u8]; 2] =
         [include_bytes!("libraries/raft-refused-change.kmb"), include_bytes!("libraries/raft-inherited-change.kmb")];
-    for case in files.map(|file| Kmb::decode(file).unwrap().case) {
+    for case in files.map(|file| Failure::decode(file).unwrap().case) {
         let mut engine = Engine::new(const { &SystemEntry::of::<raft_system::Raft>() });
-        assert_eq!(rule(engine.run(&case, false).verdict), "passed");
+        assert_eq!(rule(engine.run(&case, RunOptions::PLAIN).verdict), "passed");
     }
 }

@@ -7,7 +7,7 @@
 
 use std::path::Path;
 
-use engine::stored::kmb::Kmb;
+use engine::stored::kmb::Failure;
 use engine::stored::known::Known;
 use malachite_system::{EarlierMalachite, Malachite};
 use noraft_system::Noraft;
@@ -16,38 +16,39 @@ use openraft_system::OpenRaft;
 use raft_system::{Raft, RaftAlpha, RaftOptions};
 use raftbare_system::Raftbare;
 use scenarios::Scenario;
-use sim::{Case, System, Verdict, World};
+use sim::invariants::check_filter::CheckFilter;
+use sim::{Case, RunOptions, System, Verdict, World};
 use textbook_raft::TextbookRaft;
 
 /// The failure files in a folder of results/findings.
-fn files(folder: &str) -> Vec<(String, Kmb)> {
+fn files(folder: &str) -> Vec<(String, Failure)> {
     files_in(&Path::new("../../results/findings").join(folder))
 }
 
-fn files_in(folder: &Path) -> Vec<(String, Kmb)> {
+fn files_in(folder: &Path) -> Vec<(String, Failure)> {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join(folder);
     let mut files: Vec<_> = folder.read_dir().expect("a folder").map(|entry| entry.expect("an entry").path()).collect();
     files.sort();
     files.retain(|file| file.extension().is_some_and(|ending| ending == "kmb"));
     assert!(!files.is_empty(), "{} has some", folder.display());
-    files.into_iter().map(|file| (file.display().to_string(), Kmb::read(&file).expect("a failure file"))).collect()
+    files.into_iter().map(|file| (file.display().to_string(), Failure::read(&file).expect("a failure file"))).collect()
 }
 
 /// Runs the case with this system.
-fn run<S: System>(kmb: &Kmb) -> Verdict {
+fn run<S: System>(kmb: &Failure) -> Verdict {
     let case = Case { system: S::NAME.to_string(), ..kmb.case.clone() };
-    World::<S>::new().run(&case, false).verdict
+    World::<S>::new().run(&case, RunOptions::PLAIN).verdict
 }
 
 /// Runs the case as far as its own violation: past the rules that name its bug sooner than they did when the file was written.
-fn run_to_the_harm<S: System>(kmb: &Kmb) -> Verdict {
+fn run_to_the_harm<S: System>(kmb: &Failure) -> Verdict {
     const SOONER: [&str; 2] = [
         "vsr_recovery_safety: acknowledged an entry before it was durable",
         "reconfiguration_safety: a replica that is no member stands for election",
     ];
     let mut case = kmb.case.clone();
-    case.ignored.extend(SOONER.map(String::from));
-    World::<S>::new().run(&case, false).verdict
+    case.checks.ignore(SOONER.map(String::from));
+    World::<S>::new().run(&case, RunOptions::PLAIN).verdict
 }
 
 /// Asserts that each run in the folder breaks its rule in `Found`, and none in `Fixed`.
@@ -55,7 +56,7 @@ fn show<Found: System, Fixed: System>(folder: &str) {
     show_files::<Found, Fixed>(files(folder));
 }
 
-fn show_files<Found: System, Fixed: System>(files: Vec<(String, Kmb)>) {
+fn show_files<Found: System, Fixed: System>(files: Vec<(String, Failure)>) {
     for (name, kmb) in files {
         assert_eq!(kmb.case.system, Found::NAME, "{name}");
         let expected = kmb.expected.as_ref().expect("a violation");
@@ -91,7 +92,7 @@ fn the_runs_of_raft_0_7_0_show_its_bugs_and_pass_where_the_user_avoids_them() {
         (careful.config.cluster.preferred_leader, careful.config.cluster.pre_vote) = (0, 0);
         (careful.config.cluster.check_quorum, careful.config.cluster.batching) = (1, 0);
         careful.config.cluster.reads_past_log = careful.config.cluster.reads_past_log.min(1);
-        let verdict = World::<Raft>::new().run(&careful, false).verdict;
+        let verdict = World::<Raft>::new().run(&careful, RunOptions::PLAIN).verdict;
         assert!(!matches!(verdict, Verdict::Violated(_)), "{name}: {verdict:?}");
     }
 }
@@ -108,9 +109,8 @@ fn show_unless_avoided<S: System>(folder: &str, others: &[&str]) {
         if kmb.case.bugs.is_empty() {
             continue; // nothing a user does avoids it
         }
-        let ignored = others.iter().map(ToString::to_string).collect();
-        let careful = Case { bugs: Vec::new(), ignored, ..kmb.case.clone() };
-        let verdict = World::<S>::new().run(&careful, false).verdict;
+        let careful = Case { bugs: Vec::new(), checks: CheckFilter::of(others), ..kmb.case.clone() };
+        let verdict = World::<S>::new().run(&careful, RunOptions::PLAIN).verdict;
         assert!(!matches!(verdict, Verdict::Violated(_)), "{name}: {verdict:?}");
     }
 }
@@ -134,7 +134,7 @@ fn the_runs_of_noraft_show_its_bugs_and_pass_where_the_user_avoids_them() {
 fn the_runs_of_raftbare_pass_in_its_successor() {
     for (name, kmb) in files("raftbare-0.2.2") {
         let case = Case { system: Noraft::NAME.to_string(), bugs: Vec::new(), ..kmb.case };
-        let verdict = World::<Noraft>::new().run(&case, false).verdict;
+        let verdict = World::<Noraft>::new().run(&case, RunOptions::PLAIN).verdict;
         assert!(!matches!(verdict, Verdict::Violated(_)), "{name}: {verdict:?}");
     }
 }
@@ -146,7 +146,7 @@ fn a_leader_of_openraft_that_restarts_reads_nothing_from_the_past() {
     let mut world = World::<OpenRaft>::new();
     for seed in 1..=40 {
         assert_eq!(
-            world.run(&scenario.random_case(OpenRaft::NAME, &[], seed), false).verdict,
+            world.run(&scenario.random_case(OpenRaft::NAME, &[], seed), RunOptions::PLAIN).verdict,
             Verdict::Passed,
             "{seed}"
         );
@@ -198,7 +198,9 @@ fn the_runs_of_an_earlier_version_of_openraft_pass() {
     for text in [seven, restart] {
         let scenario = Scenario::from_toml(text).expect("a scenario").of_system::<OpenRaft>();
         for seed in 1..=20 {
-            let verdict = World::<OpenRaft>::new().run(&scenario.random_case(OpenRaft::NAME, &[], seed), false).verdict;
+            let verdict = World::<OpenRaft>::new()
+                .run(&scenario.random_case(OpenRaft::NAME, &[], seed), RunOptions::PLAIN)
+                .verdict;
             assert_eq!(verdict, Verdict::Passed, "{} {seed}", scenario.name);
         }
     }
@@ -211,7 +213,7 @@ fn bugs_of_the_textbook_without_a_scenario_are_shown_by_runs_that_pass_without_t
     runs.retain(|(_, kmb)| kmb.case.system == TextbookRaft::NAME);
     runs.extend(files_in(Path::new("histories")));
     for bug in TextbookRaft::BUGS.iter().filter(|bug| bug.scenarios.is_empty()) {
-        let shows = |kmb: &Kmb| {
+        let shows = |kmb: &Failure| {
             let expected = kmb.expected.as_ref().expect("a violation");
             kmb.case.bugs == [bug.name] && bug.caught_by.iter().any(|name| *name == expected.invariant)
         };
@@ -222,7 +224,7 @@ fn bugs_of_the_textbook_without_a_scenario_are_shown_by_runs_that_pass_without_t
         let mut world = World::<TextbookRaft>::new();
         let shown = run_to_the_harm::<TextbookRaft>(&kmb);
         assert!(matches!(&shown, Verdict::Violated(violation) if expected.matches(violation)), "{name}: {shown:?}");
-        let verdict = world.run(&Case { bugs: Vec::new(), ..kmb.case.clone() }, false).verdict;
+        let verdict = world.run(&Case { bugs: Vec::new(), ..kmb.case.clone() }, RunOptions::PLAIN).verdict;
         assert!(!matches!(verdict, Verdict::Violated(_)), "{name}: {verdict:?}");
     }
 }
@@ -237,11 +239,12 @@ fn rare_symptoms_have_the_diagnosis_of_their_known_bug() {
             "openraft" => (run::<OpenRaft>(&kmb), include_str!("../openraft/known.toml")),
             "malachite" => (run::<Malachite>(&kmb), include_str!("../malachite/known.toml")),
             "raftbare" => (run::<Raftbare>(&kmb), include_str!("../raftbare/known.toml")),
-            "kimberlite" => {
-                (kimberlite::world().run(&kmb.case, None, false).verdict, include_str!("../kimberlite/known.toml"))
-            }
+            "kimberlite" => (
+                kimberlite::world().run(&kmb.case, RunOptions::PLAIN).verdict,
+                include_str!("../kimberlite/known.toml"),
+            ),
             "kimberlite+parts" => (
-                kimberlite::parts_world().run(&kmb.case, None, false).verdict,
+                kimberlite::parts_world().run(&kmb.case, RunOptions::PLAIN).verdict,
                 include_str!("../kimberlite/known-parts.toml"),
             ),
             other => panic!("{name}: {other}"),
@@ -279,9 +282,9 @@ fn a_failure_of_a_raft_is_explained_and_drawn_in_its_own_words() {
     use engine::systems::{self, Engine, SystemEntry};
 
     systems::add(const { &[SystemEntry::of::<Raftbare>()] });
-    let kmb = Kmb::read(Path::new("../../results/findings/raftbare-0.2.2/vote-ignores-term.kmb")).unwrap();
+    let kmb = Failure::read(Path::new("../../results/findings/raftbare-0.2.2/vote-ignores-term.kmb")).unwrap();
     let mut engine = Engine::for_case(&kmb.case).unwrap();
-    let outcome = engine.run(&kmb.case, true);
+    let outcome = engine.run(&kmb.case, RunOptions::RECORDED);
     let Verdict::Violated(violation) = &outcome.verdict else { panic!("{outcome:?}") };
     let steps = explain::explain(&kmb.case, engine.recorded(), &engine.outcomes().begun(), violation).steps;
     let show = timeline::text::Show { messages: true, faults: true };

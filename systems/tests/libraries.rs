@@ -15,14 +15,15 @@ use sim::base::time::MILLISECOND;
 use sim::invariants::diagnosis;
 use sim::plan::Target;
 use sim::{
-    Action, ActionKind, Case, Observation, Outcome, Plan, ReplicaId, ReplicaSet, System, Verdict, When, Who, World,
+    Action, ActionKind, Case, Observation, Outcome, Plan, ReplicaId, ReplicaSet, RunOptions, System, Verdict, When,
+    Who, World,
 };
 use textbook_raft::TextbookRaft;
 
 fn outcomes<S: System>(file: &str, runs: u64) -> Vec<Outcome> {
     let text = std::fs::read_to_string(format!("{}/libraries/{file}.toml", env!("CARGO_MANIFEST_DIR"))).unwrap();
     let (scenario, mut world) = (Scenario::from_toml(&text).unwrap().of_system::<S>(), World::<S>::new());
-    (1..=runs).map(|seed| world.run(&scenario.random_case(S::NAME, &[], seed), false)).collect()
+    (1..=runs).map(|seed| world.run(&scenario.random_case(S::NAME, &[], seed), RunOptions::PLAIN)).collect()
 }
 
 /// The broken rule without its diagnosis, or `passed` or `vacuous`.
@@ -67,9 +68,9 @@ fn the_stall_beside_a_deaf_leader_has_a_diagnosis() {
 fn a_promise_before_its_sync_is_named_without_a_crash() {
     fn with<S: System>(bug: &str) -> &'static str {
         let mut case = baseline::<S>(1, &[]);
-        assert_eq!(result(&World::<S>::new().run(&case, false)), "passed");
+        assert_eq!(result(&World::<S>::new().run(&case, RunOptions::PLAIN)), "passed");
         case.bugs.push(bug.to_string());
-        result(&World::<S>::new().run(&case, false))
+        result(&World::<S>::new().run(&case, RunOptions::PLAIN))
     }
     let (vote, entry) = ("voted before the vote was durable", "acknowledged an entry before it was durable");
     assert_eq!(with::<TextbookRaft>("vote-sent-early"), vote);
@@ -87,7 +88,7 @@ fn openraft_replaces_a_leader_that_is_gone() {
 #[test]
 fn a_quorum_serves_whatever_fault_the_leader_has_for_good() {
     fn with<S: System>(what: ActionKind) -> (&'static str, u32) {
-        let outcome = World::<S>::new().run(&baseline::<S>(1, &[(450, what)]), false);
+        let outcome = World::<S>::new().run(&baseline::<S>(1, &[(450, what)]), RunOptions::PLAIN);
         (result(&outcome), outcome.actions_done)
     }
     let (target, none, all) = (Target::Primary, ReplicaSet(0), ReplicaSet(0b111));
@@ -105,7 +106,7 @@ fn a_quorum_serves_whatever_fault_the_leader_has_for_good() {
 fn a_killed_replica_stays_down_and_a_quorum_is_left() {
     let kill = |id| ActionKind::Kill { target: Target::Replica(ReplicaId(id)) };
     let mut world = World::<Raft>::new();
-    let outcome = world.run(&baseline::<Raft>(1, &[(450, kill(0)), (500, kill(1))]), true);
+    let outcome = world.run(&baseline::<Raft>(1, &[(450, kill(0)), (500, kill(1))]), RunOptions::RECORDED);
     assert_eq!((result(&outcome), outcome.actions_done, outcome.actions_skipped), ("passed", 1, 1));
     assert!(world.trace().recorded().iter().all(|seen| seen.what != Observation::Restarted));
 }
@@ -157,7 +158,7 @@ fn options_reach_the_library_and_are_reported() {
         for mut case in tuned::<S>() {
             // raft's finding 3.
             case.config.cluster.preferred_leader = 0;
-            assert_eq!(result(&world.run(&case, true)), "passed", "{} {:?}", S::NAME, case.actions);
+            assert_eq!(result(&world.run(&case, RunOptions::RECORDED)), "passed", "{} {:?}", S::NAME, case.actions);
             let custom = |seen: &sim::Seen| {
                 if let Observation::Custom { what } = seen.what { Some(what.to_string()) } else { None }
             };
@@ -186,7 +187,7 @@ fn followers_of_raft_answer_reads() {
     case.config.workload.clients = 1;
     case.marks.clear();
     let mut world = World::<Raft>::new();
-    assert_eq!(result(&world.run(&case, true)), "passed");
+    assert_eq!(result(&world.run(&case, RunOptions::RECORDED)), "passed");
     let (mut asked, mut served) = (BTreeSet::new(), false);
     for seen in world.trace().recorded() {
         match (seen.who, seen.what) {
@@ -217,8 +218,9 @@ fn wrong_steps_of_the_textbook_are_named_within_a_few_runs() {
         ("longest-log-wins", ScenarioType::ClientSessionViewChangeLockout, "voted for a candidate with an older log"),
     ] {
         let scenario = scenario.create_scenario().of_system::<TextbookRaft>();
-        let mut run =
-            |bugs: &[String], seed| result(&world.run(&scenario.random_case(TextbookRaft::NAME, bugs, seed), false));
+        let mut run = |bugs: &[String], seed| {
+            result(&world.run(&scenario.random_case(TextbookRaft::NAME, bugs, seed), RunOptions::PLAIN))
+        };
         let seed = (0..50).find(|seed| run(&[bug.to_string()], *seed) == rule).expect(bug);
         assert!(["passed", "vacuous"].contains(&run(&[], seed)), "{bug}");
     }
@@ -229,8 +231,9 @@ fn wrong_steps_of_the_textbook_are_named_within_a_few_runs() {
 fn a_change_of_the_members_before_a_commit_is_named() {
     let scenario = ScenarioType::ReconfigDuringPartition.create_scenario().of_system::<TextbookRaft>();
     let mut world = World::<TextbookRaft>::new();
-    let mut run =
-        |bugs: &[String], seed| result(&world.run(&scenario.random_case(TextbookRaft::NAME, bugs, seed), false));
+    let mut run = |bugs: &[String], seed| {
+        result(&world.run(&scenario.random_case(TextbookRaft::NAME, bugs, seed), RunOptions::PLAIN))
+    };
     let (bugs, rule) =
         (["changes-before-commit".to_string()], "changed the members before it had committed in its view");
     let seed = (0..500).find(|seed| run(&bugs, *seed) == rule).expect("about one run in forty shows it");
@@ -258,6 +261,6 @@ fn an_upgrade_has_the_bug_of_its_old_version() {
 fn openraft_stops_at_a_failed_write_and_is_restarted() {
     let fail = ActionKind::DiskError { target: Target::Primary, per_mille: 1000, duration: 100 * MILLISECOND };
     let mut world = World::<OpenRaft>::new();
-    assert_eq!(result(&world.run(&baseline::<OpenRaft>(1, &[(450, fail)]), true)), "passed");
+    assert_eq!(result(&world.run(&baseline::<OpenRaft>(1, &[(450, fail)]), RunOptions::RECORDED)), "passed");
     assert!(world.trace().recorded().iter().any(|seen| seen.what == Observation::Crashed));
 }

@@ -6,7 +6,7 @@ use openraft_system::OpenRaft;
 use raft_system::Raft;
 use scenarios::{Scenario, ScenarioType};
 use sim::invariants::bft::FORK;
-use sim::{ActionKind, Case, Outcome, System, Verdict, Weights, World};
+use sim::{ActionKind, Case, Outcome, RunOptions, System, Verdict, Weights, World};
 
 fn cases<S: System>(name: &str, runs: u64) -> impl Iterator<Item = Case> + use<S> {
     let scenario = Scenario::attacks().find(|it| it.name == name).unwrap().named().of_system::<S>();
@@ -14,7 +14,7 @@ fn cases<S: System>(name: &str, runs: u64) -> impl Iterator<Item = Case> + use<S
 }
 
 fn run<S: System>(case: &Case) -> Outcome {
-    World::<S>::new().run(case, false)
+    World::<S>::new().run(case, RunOptions::PLAIN)
 }
 
 #[test]

@@ -4,7 +4,7 @@
 #[test]
 fn inputs_of_swarm_mean_what_they_meant() {
     use engine::search::targets::Target;
-    use engine::stored::kmb::{Kmb, Origin};
+    use engine::stored::kmb::{Failure, Origin};
     use engine::stored::packed::Packed;
     use engine::systems::SystemEntry;
 
@@ -19,7 +19,7 @@ fn inputs_of_swarm_mean_what_they_meant() {
     for (wanted, input) in inputs {
         let system = SYSTEMS.iter().find(|system| wanted.starts_with(system.name)).expect("a system");
         let case = Target::find(system, "swarm", None).unwrap().case(&[], &input);
-        let name = Kmb::new(case, "", Origin::Run { seed: 0, scenario: String::new() }, None).name();
+        let name = Failure::new(case, "", Origin::Run { seed: 0, scenario: String::new() }, None).name();
         assert_eq!(format!("{}.swarm.{name}", system.name), wanted);
     }
 }

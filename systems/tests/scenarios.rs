@@ -10,7 +10,7 @@ use raft_system::{Raft, RaftAlpha, RaftAsyncWrites, RaftTwoWrites, RaftUpgrade};
 use scenarios::{Scenario, ScenarioType};
 use sim::base::time::MILLISECOND;
 use sim::plan::Target;
-use sim::{Action, ActionKind, Case, Mark, Outcome, ReplicaId, System, Time, Verdict, When, World};
+use sim::{Action, ActionKind, Case, Mark, Outcome, ReplicaId, RunOptions, System, Time, Verdict, When, World};
 
 fn applicable<S: System>() -> Vec<Scenario> {
     let all = ScenarioType::ALL.iter().map(|kind| kind.create_scenario().of_system::<S>());
@@ -27,11 +27,18 @@ fn passes_twice_with_the_same_result<S: System>() {
     let scenarios = applicable::<S>();
     assert!(scenarios.len() >= 10, "{} makes sense in {} scenarios", S::NAME, scenarios.len());
     for scenario in scenarios {
-        let outcomes: Vec<Outcome> = (1..=8).map(|seed| world.run(&case::<S>(&scenario, seed), false)).collect();
+        let outcomes: Vec<Outcome> =
+            (1..=8).map(|seed| world.run(&case::<S>(&scenario, seed), RunOptions::PLAIN)).collect();
         for (seed, outcome) in (1..).zip(&outcomes) {
             let violated = matches!(outcome.verdict, Verdict::Violated(_));
             assert!(!violated, "{} {} {seed}: {:?}", S::NAME, scenario.name, outcome.verdict);
-            assert_eq!(other.run(&case::<S>(&scenario, seed), false), *outcome, "{} {} {seed}", S::NAME, scenario.name);
+            assert_eq!(
+                other.run(&case::<S>(&scenario, seed), RunOptions::PLAIN),
+                *outcome,
+                "{} {} {seed}",
+                S::NAME,
+                scenario.name
+            );
         }
     }
 }
@@ -41,7 +48,7 @@ fn shows_what_each_scenario_is_for<S: System>() {
     const RUNS: u64 = 40;
     let mut world = World::<S>::new();
     for scenario in applicable::<S>() {
-        let passes = |seed: &u64| world.run(&case::<S>(&scenario, *seed), false).verdict == Verdict::Passed;
+        let passes = |seed: &u64| world.run(&case::<S>(&scenario, *seed), RunOptions::PLAIN).verdict == Verdict::Passed;
         let count = (1..=RUNS).filter(passes).count() as u64;
         assert!(count * 100 >= RUNS * 95, "{} {}: {count} of {RUNS} runs", S::NAME, scenario.name);
     }
@@ -61,7 +68,8 @@ fn omnipaxos_shows_what_each_scenario_is_for() {
 fn a_cluster_whose_leader_never_steps_down_serves_during_a_long_clog() {
     let (scenario, mut world) =
         (ScenarioType::SwizzleClogging.create_scenario().of_system::<Noraft>(), World::<Noraft>::new());
-    let passed = (1..=60).filter(|seed| world.run(&case::<Noraft>(&scenario, *seed), false).verdict == Verdict::Passed);
+    let passed = (1..=60)
+        .filter(|seed| world.run(&case::<Noraft>(&scenario, *seed), RunOptions::PLAIN).verdict == Verdict::Passed);
     assert!(passed.count() >= 57);
 }
 
@@ -98,7 +106,7 @@ fn raft_does_not_survive_writes_that_are_confirmed_out_of_order() {
     let mut found = 0;
     for seed in 1..=20 {
         let case = scenario.random_case(RaftAsyncWrites::NAME, &[bug.name.to_string()], seed);
-        if let Verdict::Violated(violation) = world.run(&case, false).verdict {
+        if let Verdict::Violated(violation) = world.run(&case, RunOptions::PLAIN).verdict {
             assert!(bug.caught_by.contains(&violation.invariant), "{violation:?}");
             found += 1;
         }
@@ -127,11 +135,12 @@ fn the_known_bug_of_raft_is_found_where_the_fixed_version_passes() {
     let (mut alpha, mut fixed) = (World::<RaftAlpha>::new(), World::<Raft>::new());
     let mut found = 0;
     for seed in 1..=10 {
-        if let Verdict::Violated(violation) = alpha.run(&case::<RaftAlpha>(&scenario, seed), false).verdict {
+        if let Verdict::Violated(violation) = alpha.run(&case::<RaftAlpha>(&scenario, seed), RunOptions::PLAIN).verdict
+        {
             assert_eq!(violation.rule, "acknowledged an entry before it was durable", "{violation:?}");
             found += 1;
         }
-        let outcome = fixed.run(&case::<Raft>(&scenario, seed), false);
+        let outcome = fixed.run(&case::<Raft>(&scenario, seed), RunOptions::PLAIN);
         assert!(!matches!(outcome.verdict, Verdict::Violated(_)), "{seed}: {:?}", outcome.verdict);
     }
     assert!(found > 0, "10 runs find it");
@@ -147,9 +156,9 @@ fn hands_its_office_over<S: System>() {
     case.marks = vec![Mark::ViewsStarted(3)];
     case.actions = (0..3).map(ask).collect();
     let mut world = World::<S>::new();
-    assert_eq!(world.run(&case, false).verdict, Verdict::Passed);
+    assert_eq!(world.run(&case, RunOptions::PLAIN).verdict, Verdict::Passed);
     case.actions.clear();
-    assert_eq!(world.run(&case, false).verdict, Verdict::Vacuous(case.marks.clone()));
+    assert_eq!(world.run(&case, RunOptions::PLAIN).verdict, Verdict::Vacuous(case.marks.clone()));
 }
 
 /// Runs a plan for each order of three replicas. Correct systems pass, and with the planted bug, some order shows a violation.
@@ -162,9 +171,9 @@ fn in_every_order<S: System>(bug: &str, plan: impl Fn([Target; 3]) -> Vec<(Time,
         let actions = plan(order.map(|id| Target::Replica(ReplicaId(id)))).into_iter();
         case.actions = actions.map(|(at, what)| Action { when: When::At(at * MILLISECOND), what }).collect();
         case.bugs.clear();
-        assert_eq!(world.run(&case, false).verdict, Verdict::Passed, "{} {order:?}", S::NAME);
+        assert_eq!(world.run(&case, RunOptions::PLAIN).verdict, Verdict::Passed, "{} {order:?}", S::NAME);
         case.bugs.push(bug.into());
-        violated |= matches!(world.run(&case, false).verdict, Verdict::Violated(_));
+        violated |= matches!(world.run(&case, RunOptions::PLAIN).verdict, Verdict::Violated(_));
     }
     assert!(violated, "{}: {bug}", S::NAME);
 }
@@ -186,7 +195,7 @@ fn the_replica_that_founds_a_cluster_keeps_its_disk_until_then() {
     let mut case = case::<OpenRaft>(&ScenarioType::Baseline.create_scenario(), 1);
     let empty = ActionKind::Wipe { target: Target::Replica(ReplicaId(0)), down: MILLISECOND };
     case.actions = vec![Action { when: When::At(MILLISECOND), what: empty }];
-    assert_eq!(World::<OpenRaft>::new().run(&case, false).verdict, Verdict::Passed);
+    assert_eq!(World::<OpenRaft>::new().run(&case, RunOptions::PLAIN).verdict, Verdict::Passed);
 }
 
 #[test]
@@ -214,5 +223,5 @@ fn a_scenario_that_has_to_show_a_new_disk_applies_to_raft_and_passes() {
         [[actions]]\nwhen = { At = '700ms' }\nwhat = { Wipe = { target = { Replica = 2 }, down = '50ms' } }\n";
     let scenario = Scenario::from_toml(text).expect("a scenario").of_system::<Raft>();
     assert_eq!(scenario.not_applicable::<Raft>(), None);
-    assert_eq!(World::<Raft>::new().run(&case::<Raft>(&scenario, 1), false).verdict, Verdict::Passed);
+    assert_eq!(World::<Raft>::new().run(&case::<Raft>(&scenario, 1), RunOptions::PLAIN).verdict, Verdict::Passed);
 }

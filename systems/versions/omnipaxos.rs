@@ -37,6 +37,7 @@ pub mod duties {
 use std::process::ExitCode;
 
 use vopr::SystemEntry;
+use sim::RunOptions;
 
 /// The crate's version; the package has the same.
 pub const VERSION: &str = env!("CARGO_PKG_VERSION");
@@ -58,7 +59,7 @@ pub fn finds(scenario: &str, runs: u64, rule: &str) -> bool {
     let scenario = scenarios::ScenarioType::from_name(scenario).expect("it exists").create_scenario();
     let mut world = sim::World::<OmniPaxos>::new();
     (1..=runs).any(|seed| {
-        let outcome = world.run(&scenario.random_case(NAME, &[], seed), false);
+        let outcome = world.run(&scenario.random_case(NAME, &[], seed), RunOptions::PLAIN);
         matches!(outcome.verdict, sim::Verdict::Violated(violation) if violation.rule == rule)
     })
 }

@@ -4,7 +4,7 @@ use std::fs;
 use std::path::Path;
 
 use engine::cases::cause::Cause;
-use engine::stored::kmb::KmbFile;
+use engine::stored::kmb::Failure;
 use tempfile::TempDir;
 
 use super::servers_faults::scenario;
@@ -199,8 +199,8 @@ fn the_former_name_of_an_exit_still_matches() {
         }
         let ignoring = vopr(here, &format!("{run} --system cluster.toml --ignore")).arg(former.to_string()).assert();
         ignoring.stdout(predicates::str::contains("ignored: no_panic"));
-        let mut stored = KmbFile::read_stored(Path::new(&file)).expect("a failure");
-        stored.kmb.expected.as_mut().expect("a violation").rule = former.rule;
+        let mut stored = Failure::read_stored(Path::new(&file)).expect("a failure");
+        stored.expected.as_mut().expect("a violation").rule = former.rule;
         fs::write(&file, stored.encode().expect("its bytes")).expect("a file");
         says(here, &format!("repro {file}"), 1, &["reproduced: the same violation"]);
     }

@@ -5,10 +5,11 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use engine::search::targets::Target;
-use engine::stored::kmb::Kmb;
+use engine::stored::kmb::Failure;
 use engine::stored::packed::Packed;
 use engine::systems::Engine;
 use scenarios::{Choice, FuzzTarget, TARGETS};
+use sim::RunOptions;
 use sim::{Case, Plan, Verdict, plan::codec};
 
 use crate::support::{Failing, directory, failing, json, json_either_way, stdout, vopr, write_inputs};
@@ -51,7 +52,7 @@ fn no_input_of_the_corpus_breaks_an_invariant_and_every_scenario_has_one() {
         }
         for (name, input) in seeds {
             bytes += input.len();
-            let verdict = engine.run(&decoder.case(&[], &input), false).verdict;
+            let verdict = engine.run(&decoder.case(&[], &input), RunOptions::PLAIN).verdict;
             assert!(!matches!(verdict, Verdict::Violated(_)), "{}/{name}: {verdict:?}", target.name);
         }
     }
@@ -99,7 +100,7 @@ fn the_corpus_has_inputs_for_the_fixed_faults() {
     let mut engine = Engine::new(&engine::systems::SYSTEMS[0]);
     let mut remembered = 0;
     for file in files(&corpus().join("regressions")) {
-        let kmb = Kmb::read(&file).expect("a failure file");
+        let kmb = Failure::read(&file).expect("a failure file");
         let expected = kmb.expected.as_ref().expect("a violation");
         for target in TARGETS {
             let name = file.file_stem().and_then(|stem| stem.to_str()).expect("a name");
@@ -107,7 +108,7 @@ fn the_corpus_has_inputs_for_the_fixed_faults() {
             let case = decoder(target).case(&kmb.case.bugs, &bytes);
             assert_eq!(case.scenario, kmb.case.scenario, "{}/{name}", target.name);
             if !kmb.case.bugs.is_empty() {
-                match engine.run(&case, false).verdict {
+                match engine.run(&case, RunOptions::PLAIN).verdict {
                     Verdict::Violated(it) => assert_eq!(it.invariant, expected.invariant, "{}/{name}", target.name),
                     verdict => panic!("{}/{name}: {verdict:?}", target.name),
                 }
@@ -126,17 +127,17 @@ fn fixed_faults_stay_fixed() {
     assert!(files.len() >= 4, "the regressions are there");
     for file in files {
         let name = file.display();
-        let kmb = Kmb::read(&file).unwrap_or_else(|error| panic!("{name}: {error:?}"));
+        let kmb = Failure::read(&file).unwrap_or_else(|error| panic!("{name}: {error:?}"));
         let mut engine = Engine::for_case(&kmb.case).expect("a known system");
         let expected = kmb.expected.as_ref().expect("a violation");
         if !kmb.case.bugs.is_empty() {
-            match engine.run(&kmb.case, false).verdict {
+            match engine.run(&kmb.case, RunOptions::PLAIN).verdict {
                 Verdict::Violated(violation) => assert_eq!(violation.invariant, expected.invariant, "{name}"),
                 verdict => panic!("{name}: the fault shows no more: {verdict:?}"),
             }
         }
         let fixed = Case { bugs: Vec::new(), ..kmb.case.clone() };
-        let verdict = engine.run(&fixed, false).verdict;
+        let verdict = engine.run(&fixed, RunOptions::PLAIN).verdict;
         assert!(!matches!(verdict, Verdict::Violated(_)), "{name}: {verdict:?}");
     }
 }
@@ -146,8 +147,8 @@ fn false_alarms_stay_silent() {
     let packed = Packed::read(&corpus().join("../tests/stored/false-alarms.corpus")).expect("a packed file");
     assert!(packed.inputs.len() >= 16, "the false alarms are there");
     for (name, bytes) in packed.inputs {
-        let case = Kmb::decode(&bytes).expect("a failure file").case;
-        let verdict = Engine::for_case(&case).expect("a known system").run(&case, false).verdict;
+        let case = Failure::decode(&bytes).expect("a failure file").case;
+        let verdict = Engine::for_case(&case).expect("a known system").run(&case, RunOptions::PLAIN).verdict;
         assert!(!matches!(verdict, Verdict::Violated(_)), "{name}: {verdict:?}");
     }
 }

@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::sync::OnceLock;
 
-use engine::stored::kmb::Kmb;
+use engine::stored::kmb::Failure;
 use serde_json::Value;
 use sim::{Action, ActionKind, ReplicaId, Target, When};
 
@@ -44,7 +44,7 @@ fn a_failure_is_reproduced_and_shown() {
 fn actions_are_shown_as_the_run_understands_them() {
     let here = directory();
     let shipped = Path::new(env!("CARGO_MANIFEST_DIR")).join("../corpus/regressions/superblock-in-one-copy.kmb");
-    let mut kmb = Kmb::read(&shipped).expect("a failure file");
+    let mut kmb = Failure::read(&shipped).expect("a failure file");
     let crash = |id, millis: u64| Action {
         when: When::At(millis * 1_000_000),
         what: ActionKind::Crash { target: Target::Replica(ReplicaId(id)), down: 50_000_000 },
@@ -74,7 +74,7 @@ fn a_raw_input_is_replayed_with_its_target() {
 fn minimize_into(here: &Path) -> &'static Value {
     static MINIMIZED: OnceLock<(Value, Vec<u8>)> = OnceLock::new();
     let (value, bytes) = MINIMIZED.get_or_init(|| {
-        let shortest = failing().files.iter().min_by_key(|file| Kmb::read(file).unwrap().expected.unwrap().event);
+        let shortest = failing().files.iter().min_by_key(|file| Failure::read(file).unwrap().expected.unwrap().event);
         let value = json(vopr(here, "minimize --output small.kmb --format json").arg(shortest.unwrap()), 0);
         (value, std::fs::read(here.join("small.kmb")).expect("written"))
     });

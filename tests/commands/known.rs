@@ -115,7 +115,7 @@ fn the_same_rule_at_another_step_is_another_violation_everywhere() {
         assert_eq!(small["cause"], cause["id"], "the minimizer keeps the cause");
     }
     let file = here.path().join("failures").join(causes[0]["files"][0].as_str().expect("a name"));
-    let mut kmb = engine::stored::kmb::KmbFile::read(&file).unwrap();
+    let mut kmb = engine::stored::kmb::Failure::read(&file).unwrap();
     kmb.step = causes[1]["step"].as_str().map(str::to_string);
     fs::write(&file, kmb.encode().unwrap()).unwrap();
     assert_eq!(

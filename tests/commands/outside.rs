@@ -124,7 +124,7 @@ fn states_are_written_piece_by_piece() {
         }
     }
     let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/stored/bedf03e/rule-moved.kmb");
-    let (kmb, mut pieces) = (engine::stored::kmb::Kmb::read(&file).unwrap(), Pieces(Vec::new()));
+    let (kmb, mut pieces) = (engine::stored::kmb::Failure::read(&file).unwrap(), Pieces(Vec::new()));
     engine::analysis::export::exporter(&kmb, engine::analysis::export::Tool::Itf).unwrap()(&mut pieces).unwrap();
     let (largest, all) = (pieces.0.iter().max().unwrap(), pieces.0.iter().sum::<usize>());
     assert!(largest * 20 < all, "{largest} of {all} bytes at once");

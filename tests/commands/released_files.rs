@@ -5,13 +5,13 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use engine::search::targets::{Target, scenario_file};
-use engine::stored::kmb::{Kmb, Origin};
+use engine::stored::kmb::{Failure, Origin};
 use engine::stored::packed::Packed;
 use engine::systems::{Engine, SYSTEMS};
 use scenarios::Release;
 use serde_json::Value;
 use sim::plan::codec::encode_action;
-use sim::{Case, Verdict};
+use sim::{Case, RunOptions, Verdict};
 
 use crate::support::{directory, json, json_either_way, kmb_files, stdout, vopr};
 
@@ -43,7 +43,7 @@ fn inputs(release: Release) -> impl Iterator<Item = (String, Vec<u8>)> {
 }
 
 pub(super) fn name(case: Case) -> String {
-    Kmb::new(case, "", Origin::Run { seed: 0, scenario: String::new() }, None).name()
+    Failure::new(case, "", Origin::Run { seed: 0, scenario: String::new() }, None).name()
 }
 
 /// If this fails, a script, a palette or a cluster has changed: see `scenarios/src/earlier/mod.rs`.
@@ -78,8 +78,8 @@ fn an_input_of_the_first_release_breaks_what_it_broke() {
     let output = repro("--bug repair-gives-up").assert().code(1).get_output().clone();
     assert!(String::from_utf8_lossy(&output.stdout).contains("liveness: replicas differ in their logs"));
     assert!(String::from_utf8_lossy(&output.stderr).contains("had other actions in the release bedf03e"));
-    let saved = Kmb::read(&kmb_files(&here.path().join("failures"))[0]).unwrap();
-    assert_eq!(saved.case, Kmb::read(&stored("bedf03e/repair-gives-up.kmb")).unwrap().case);
+    let saved = Failure::read(&kmb_files(&here.path().join("failures"))[0]).unwrap();
+    assert_eq!(saved.case, Failure::read(&stored("bedf03e/repair-gives-up.kmb")).unwrap().case);
     stdout(&mut repro("--bug repair-gives-up --written-by bedf03e"), 1);
     stdout(&mut repro("--bug repair-gives-up --written-by 15afc60e"), 0);
     stdout(&mut repro("--bug repair-gives-up --written-by 0.1.0"), 1);
@@ -108,7 +108,7 @@ fn a_corpus_of_the_first_release_is_migrated() {
     stdout(vopr(here.path(), "corpus export combined --written-by bedf03e").arg(&old), 0);
     let exported = kmb_files(&here.path().join("failures"));
     assert_eq!(exported.len(), 4 * 46);
-    assert!(exported.iter().all(|file| file.ends_with(Kmb::read(file).unwrap().name() + ".kmb")));
+    assert!(exported.iter().all(|file| file.ends_with(Failure::read(file).unwrap().name() + ".kmb")));
 }
 
 #[test]
@@ -117,7 +117,8 @@ fn every_scenario_that_the_first_release_exported_passes() {
     assert_eq!(files.len(), 46);
     for file in files {
         let scenario = SYSTEMS[0].scenario(scenario_file(&file).unwrap());
-        let verdicts = [1, 2, 3].map(|seed| engine.run(&scenario.random_case("vsr", &[], seed), false).verdict);
+        let verdicts =
+            [1, 2, 3].map(|seed| engine.run(&scenario.random_case("vsr", &[], seed), RunOptions::PLAIN).verdict);
         let is_broken = verdicts.iter().any(|verdict| matches!(verdict, Verdict::Violated(_)));
         assert!(!is_broken && verdicts.contains(&Verdict::Passed), "{}: {verdicts:?}", file.display());
     }

@@ -9,7 +9,6 @@ use engine::systems::SYSTEMS;
 use predicates::str::contains;
 use serde_json::{Value, json};
 use sim::plan::codec;
-use sim::plan::every::Every;
 use sim::{Action, ActionKind};
 
 use super::released_files::{name, stored};

@@ -6,8 +6,8 @@ use sim::base::time::{MILLISECOND, SECOND};
 use sim::plan::round::{Blocked, Group, Held, Round, RoundStep};
 use sim::plan::{RECORD_BYTES, codec};
 use sim::{
-    Action, ActionKind, Case, Config, MessageKind, Observation, Plan, ReplicaId, ReplicaSet, Seen, Target, Verdict,
-    When, Who,
+    Action, ActionKind, Case, Config, MessageKind, Observation, Plan, ReplicaId, ReplicaSet, RunOptions, Seen, Target,
+    Verdict, When, Who,
 };
 
 use crate::support::{directory, json, kmb_files, stdout, vopr};
@@ -32,14 +32,14 @@ fn case(actions: &[Action]) -> Case {
         actions: actions.into(),
         bugs: Vec::new(),
         marks: Vec::new(),
-        ignored: Vec::new(),
+        ..Case::default()
     }
 }
 
 /// The observations of three replicas before the heal phase, and all of them. The run has to pass.
 fn run(actions: &[Action]) -> (Vec<Seen>, Vec<Seen>) {
     let mut engine = Engine::new(&SYSTEMS[0]);
-    assert_eq!(engine.run(&case(actions), true).verdict, Verdict::Passed);
+    assert_eq!(engine.run(&case(actions), RunOptions::RECORDED).verdict, Verdict::Passed);
     let all = engine.recorded();
     (all.iter().take_while(|seen| seen.what != Observation::Healed).copied().collect(), all.to_vec())
 }
@@ -140,7 +140,7 @@ fn after_the_rounds_new_requests_are_served_unless_the_plan_heals_a_cluster_that
 
 #[test]
 fn clients_come_late_or_miss_a_replica() {
-    let at_start = |what: ActionKind| Action { when: When::At(0), what: what.into() };
+    let at_start = |what: ActionKind| Action { when: When::At(0), what };
     let (seen, _) = run(&[at_start(ActionKind::PauseClients { duration: SECOND })]);
     assert!((SECOND..2 * SECOND).contains(&requests(&seen)[0]));
     let (before, all) = run(&[at_start(ActionKind::PauseClients { duration: 100 * SECOND })]);

@@ -3,7 +3,7 @@
 use engine::systems::{Engine, SYSTEMS};
 use predicates::prelude::*;
 use scenarios::{Scenario, ScenarioType};
-use sim::Verdict;
+use sim::{RunOptions, Verdict};
 
 use crate::support::{directory, json, stdout, vopr};
 
@@ -70,7 +70,7 @@ fn a_scenario_without_its_script_is_vacuous() {
             text.lines().filter(|line| !line.starts_with("script = ")).flat_map(|line| [line, "\n"]).collect();
         let text = text.replacen(&format!("name = \"{}\"", kind.name()), "name = \"mine\"", 1);
         let scenario = Scenario::from_toml(&text).expect("a scenario");
-        let runs = (0..20).map(|seed| engine.run(&scenario.random_case("vsr", &[], seed), false).verdict);
+        let runs = (0..20).map(|seed| engine.run(&scenario.random_case("vsr", &[], seed), RunOptions::PLAIN).verdict);
         let vacuous = runs.filter(|verdict| matches!(verdict, Verdict::Vacuous(_))).count();
         assert_eq!(vacuous <= 1, WITHOUT_FAULTS.contains(&kind.name()), "{}: {vacuous} of 20 runs", kind.name());
     }

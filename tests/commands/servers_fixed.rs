@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::Path;
 
-use engine::stored::kmb::KmbFile;
+use engine::stored::kmb::Failure;
 use predicates::str::contains;
 
 use crate::support::{directory, json, kmb_files, stdout, vopr};
@@ -32,8 +32,8 @@ fn found() -> tempfile::TempDir {
     stdout(&mut vopr(here.path(), &format!("{RUN} cluster.toml")), 1);
     let bytes = fs::read(&kmb_files(&here.path().join("failures"))[0]).expect("a file");
     assert!(!String::from_utf8_lossy(&bytes).contains("secret"));
-    fs::write(here.path().join("old.kmb"), KmbFile::decode(&bytes).and_then(|it| it.encode()).expect("a failure"))
-        .expect("a file");
+    let old = Failure { cluster: None, ..Failure::decode(&bytes).expect("a failure") };
+    fs::write(here.path().join("old.kmb"), old.encode_as_it_is().expect("a failure")).expect("a file");
     fs::write(here.path().join("new.kmb"), bytes).expect("a file");
     here
 }
@@ -51,7 +51,7 @@ fn a_harmless_change_is_named_and_fixes_nothing() {
     fs::create_dir(&moved).expect("a folder");
     write(&moved, &BOOKS.replace("mkdir debit", "mkdir pid; sleep 0.1; mkdir debit"), &format!("{CLUSTER}calm = '2s'"));
     let text = stdout(&mut repro(&moved, "../new.kmb"), 1);
-    for words in ["books.sh has changed", "the folder was ", "`calm` was not set", "similar run", "reproduced: "] {
+    for words in ["books.sh has changed", "`calm` was not set", "similar run", "reproduced: "] {
         assert!(text.contains(words) && !text.contains("node.sh"), "{words}: {text}");
     }
     repro(&moved, "../small.kmb --other-seeds 0").assert().stdout(contains("books.sh has changed"));

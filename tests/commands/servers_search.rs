@@ -108,7 +108,7 @@ fn the_commands_about_a_failure_of_servers_adapt_to_servers() {
     let file = files[0].display();
 
     let hint = "name the cluster file with --system";
-    let mut old = engine::stored::kmb::KmbFile::read(&files[0]).expect("a failure");
+    let mut old = engine::stored::kmb::Failure::read(&files[0]).expect("a failure");
     old.case.actions[0].what = sim::ActionKind::Kill { target: sim::Target::Primary };
     fs::write(here.path().join("old.kmb"), old.encode().expect("bytes")).expect("a file");
     assert!(run("show old.kmb", 0).contains(hint));

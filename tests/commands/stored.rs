@@ -3,9 +3,10 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use engine::stored::kmb::KmbFile;
+use engine::stored::kmb::Failure;
 use engine::stored::packed::Packed;
 use engine::systems::{Engine, SYSTEMS};
+use sim::RunOptions;
 
 use crate::support::{directory, failing, json, stdout, vopr};
 
@@ -72,8 +73,8 @@ fn such_a_file_stays_undecided_until_the_user_marks_it_as_fixed() {
 }
 
 /// A file of `tests/stored/failures.corpus`. `scripts/released-failures` replays all of them, on all systems.
-fn released(name: &str) -> KmbFile {
-    KmbFile::decode(&Packed::read(&stored("../failures.corpus")).unwrap().inputs[name]).unwrap()
+fn released(name: &str) -> Failure {
+    Failure::decode(&Packed::read(&stored("../failures.corpus")).unwrap().inputs[name]).unwrap()
 }
 
 #[test]
@@ -81,7 +82,7 @@ fn the_stored_rule_is_never_ignored() {
     let here = directory();
     let mut kmb = released("15afc60e.needles.commit-stall-ignored.kmb");
     for ignored in [vec![], vec!["availability".to_string()]] {
-        kmb.case.ignored = ignored;
+        kmb.case.checks = sim::invariants::check_filter::CheckFilter::of(ignored);
         fs::write(here.path().join("old.kmb"), kmb.encode().unwrap()).unwrap();
         let value = json(&mut vopr(here.path(), "repro old.kmb --format json"), 1);
         assert_eq!(value["result"], "same_violation_same_digest");
@@ -102,7 +103,7 @@ fn neither_a_newer_rule_nor_a_known_cause_hides_the_stored_violation() {
     assert_eq!(json(&mut vopr(here.path(), "explain old.kmb --format json"), 0)["violation"]["rule"], *rule);
 
     // In a file of today, the earlier violation is the result, unless it is known and would make the replay pass.
-    kmb.revision = Some(engine::cases::revision::REVISION);
+    kmb.revision = Some(engine::migrate::revision::REVISION);
     fs::write(here.path().join("new.kmb"), kmb.encode().unwrap()).unwrap();
     assert_eq!(json(&mut vopr(here.path(), "repro new.kmb --format json"), 1)["result"], "other_violation");
     stdout(&mut vopr(here.path(), "known add new.kmb --reason earlier"), 0);
@@ -117,14 +118,14 @@ fn neither_a_newer_rule_nor_a_known_cause_hides_the_stored_violation() {
 fn a_bug_that_another_revision_misses_is_found_under_another_seed_and_renewed() {
     let here = directory();
     // The order of the files depends on the clock.
-    let mut files: Vec<_> = failing().files.iter().map(|file| KmbFile::read(file).unwrap()).collect();
+    let mut files: Vec<_> = failing().files.iter().map(|file| Failure::read(file).unwrap()).collect();
     files.sort_by_key(|kmb| kmb.case.seed);
     let mut engine = Engine::without_coverage(&SYSTEMS[0]);
     // As after a change of the simulator: the plan misses the bug under its own seed.
-    let missing = |mut kmb: KmbFile| {
+    let missing = |mut kmb: Failure| {
         let misses = (0..200).any(|seed| {
             kmb.case.seed = seed;
-            !matches!(engine.run(&kmb.case, false).verdict, sim::Verdict::Violated(_))
+            !matches!(engine.run(&kmb.case, RunOptions::PLAIN).verdict, sim::Verdict::Violated(_))
         });
         misses.then_some(kmb)
     };
@@ -139,7 +140,7 @@ fn a_bug_that_another_revision_misses_is_found_under_another_seed_and_renewed() 
 #[test]
 fn each_file_of_a_folder_gets_its_verdict() {
     let here = directory();
-    let mut kmb = KmbFile::read(&failing().files[0]).unwrap();
+    let mut kmb = Failure::read(&failing().files[0]).unwrap();
     fs::write(here.path().join("a.kmb"), kmb.encode().unwrap()).unwrap();
     kmb.case.bugs.clear();
     fs::write(here.path().join("b.kmb"), kmb.encode().unwrap()).unwrap();
@@ -168,7 +169,7 @@ fn a_log_of_more_than_64_megabytes_is_read_whole() {
 #[test]
 fn a_replay_whose_fault_is_skipped_is_not_called_fixed() {
     let here = directory();
-    let mut kmb = KmbFile::read(&failing().files[0]).unwrap();
+    let mut kmb = Failure::read(&failing().files[0]).unwrap();
     kmb.case.bugs.clear();
     let crash = sim::ActionKind::Crash { target: sim::Target::Primary, down: 1_000_000 };
     // The reference protocol has no options to tune.

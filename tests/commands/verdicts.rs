@@ -131,7 +131,7 @@ fn a_file_that_shows_something_else_today_is_not_named_as_found_before() {
     json(&mut vopr(here.path(), fuzz), 1);
     assert!(json(&mut vopr(here.path(), fuzz), 1)["again"][0].is_object());
     for file in kmb_files(&here.path().join("failures")) {
-        let mut kmb = engine::stored::kmb::KmbFile::read(&file).unwrap();
+        let mut kmb = engine::stored::kmb::Failure::read(&file).unwrap();
         kmb.case.actions.clear();
         fs::write(file, kmb.encode().unwrap()).unwrap();
     }

@@ -197,7 +197,7 @@ fn two_campaigns_are_compared_after_equal_runs() {
 fn a_failure_that_cannot_be_run_still_has_a_page() {
     let here = directory();
     let bytes = fs::read(&failing().files[0]).expect("a file");
-    let mut kmb = engine::stored::kmb::Kmb::decode(&bytes).expect("a failure");
+    let mut kmb = engine::stored::kmb::Failure::decode(&bytes).expect("a failure");
     kmb.case.system = "elsewhere".to_string();
     kmb.expected.as_mut().expect("a violation").seen = "<i>seen</i>\u{1b}[2J".to_string();
     fs::write(here.path().join("it's $(foreign).kmb"), kmb.encode().expect("bytes")).expect("written");

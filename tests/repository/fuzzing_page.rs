@@ -70,7 +70,7 @@ fn faults_and_lies() -> String {
 
 /// The comment of an action, without its pointers into the code.
 fn meaning(action: &str) -> String {
-    let source: Vec<_> = include_str!("../../sim/src/plan/action_kind.rs").lines().collect();
+    let source: Vec<_> = include_str!("../../sim/src/plan/action_kind/table.rs").lines().collect();
     let is_entry = |line: &&str| ["once", "lasts"].iter().any(|how| line.contains(&format!(" {how} {action} ")));
     let above = source[..source.iter().position(is_entry).expect("an entry")].iter().rev();
     let mut lines: Vec<_> =

@@ -212,7 +212,7 @@ fn no_failure_kills_the_dashboard_and_its_page_reports_how_it_ended() {
     let dashboard = Dashboard::by(&program(), &here.path().join("data"));
     for (bug, how) in ENDS.into_iter().filter(|(bug, _)| cfg!(target_os = "linux") || *bug != "memory") {
         let bytes = std::fs::read(here.path().join(format!("data/{bug}.kmb"))).expect("a file");
-        let name = engine::stored::kmb::Kmb::decode(&bytes).expect("a failure").name();
+        let name = engine::stored::kmb::Failure::decode(&bytes).expect("a failure").name();
         let began = Instant::now();
         let page = dashboard.page(&format!("/failures/{name}"));
         assert!(began.elapsed() < BOUND, "{bug}: {:?}", began.elapsed());

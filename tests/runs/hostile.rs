@@ -1,7 +1,7 @@
 //! A data directory that somebody else has filled, and names that are not plain.
 #![cfg(unix)]
 
-use engine::stored::kmb::Kmb;
+use engine::stored::kmb::Failure;
 use serde_json::json;
 
 use crate::runs::pipes::{exits, script};
@@ -10,7 +10,7 @@ use crate::support::{self, Failing, directory, failing, kmb_files, vopr};
 /// A failure file whose violation is changed.
 fn changed(change: impl FnOnce(&mut engine::cases::violation::Violation)) -> Vec<u8> {
     let bytes = std::fs::read(&failing().files[0]).expect("a file");
-    let mut kmb = Kmb::decode(&bytes).expect("a failure");
+    let mut kmb = Failure::decode(&bytes).expect("a failure");
     change(kmb.expected.as_mut().expect("a violation"));
     kmb.encode().expect("bytes")
 }

@@ -2,8 +2,8 @@
 
 use engine::systems::{Engine, SYSTEMS};
 use scenarios::{Draw, ScenarioType};
-use sim::Verdict;
 use sim::base::time::MILLISECOND;
+use sim::{RunOptions, Verdict};
 
 use crate::runs::deaths::{deadly, dying};
 use crate::support::{directory, failing, json, vopr};
@@ -44,7 +44,7 @@ fn no_configuration_that_is_accepted_asks_for_the_impossible() {
         if scenario.config.check().is_err() {
             continue;
         }
-        let outcome = engine.run(&scenario.random_case("vsr", &[], number), false);
+        let outcome = engine.run(&scenario.random_case("vsr", &[], number), RunOptions::PLAIN);
         if let Verdict::Violated(violation) = outcome.verdict {
             let about_time = ["liveness", "availability", "resource_limits", "scrub_completeness", "state_transfer"];
             assert!(!about_time.contains(&violation.invariant), "{}: {changes:?}: {violation:?}", scenario.name);

@@ -3,14 +3,14 @@
 
 use std::path::Path;
 
-use engine::stored::kmb::{HEADER_BYTES, Kmb};
+use engine::stored::kmb::{Failure, HEADER_BYTES};
 use scenarios::Draw;
 
 fn main() -> Result<(), Box<dyn std::error::Error>> {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
     let [file, seed, count, folder] = &arguments[..] else { return Err("FILE SEED COUNT FOLDER are needed".into()) };
     let bytes = std::fs::read(file)?;
-    let kmb = Kmb::decode(&bytes)?;
+    let kmb = Failure::decode(&bytes)?;
     let (header, body) = bytes.split_at(HEADER_BYTES);
     // Both versions are short texts with a byte for their length. The case follows, and its hash tells where it ends.
     let (versions, rest) = body.split_at(2 + kmb.vopr_version.len() + kmb.system_version.len());

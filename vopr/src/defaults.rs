@@ -15,7 +15,7 @@ use engine::base::project::{self, Project};
 use engine::base::terminal::{DOUBTFUL, styled};
 use engine::base::{system_file, terminal, text};
 use engine::process::subprocess::Limits;
-use engine::stored::by_system::Owner;
+use engine::stored::kmb::Failure;
 use engine::systems::{SystemEntry, default_system};
 
 static NAMED: AtomicBool = AtomicBool::new(false);
@@ -129,7 +129,9 @@ fn needs_build(line: &Line, system: &str) -> bool {
     // Any other system is a part of this program. A pipe can be read only once, so it may have any system.
     let is_loaded = [system_file::SYSTEM, "c-library"].contains(&system);
     let file = line.values("file").first().and_then(|file| Path::new(file).canonicalize().ok());
-    replays && is_loaded && file.and_then(|file| Owner::of_failure(&file)).is_none_or(|owner| owner.system == system)
+    replays
+        && is_loaded
+        && file.and_then(|file| Failure::read_stored(&file).ok()).is_none_or(|it| it.case.system == system)
 }
 
 /// Earlier releases wrote no `vopr.toml` for a cluster. There, a pass of the reference protocol would deceive.

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use engine::cases::cause::Cause;
 use engine::search::targets::Target;
-use engine::stored::kmb::Kmb;
+use engine::stored::kmb::Failure;
 use engine::stored::known::Known;
 use engine::systems::{Engine, SystemEntry, runs_ended};
 use sim::{Case, Verdict};
@@ -57,7 +57,7 @@ impl Judge {
     fn cause(&mut self, case: &Case, mutant: Option<usize>) -> Option<Cause> {
         choose(mutant);
         let run = AssertUnwindSafe(|| {
-            let cause = Cause::of(&self.engine.run_with_step(case, false))?;
+            let cause = Cause::of(&self.engine.run(case, RunOptions::PLAIN))?;
             // A search confirms a new stall by waiting.
             let verdict = || patient_verdict(Engine::without_coverage(self.target.system), Known::default(), case);
             (self.is_older(&cause) || matches!(verdict(), Verdict::Violated(_))).then_some(cause)
@@ -123,7 +123,7 @@ fn count(mut judge: Judge, source: &str) {
         let case = match source {
             "random" | "inputs" => judge.target.case(&[], frame),
             // A request to a judge is a failure file and one byte. Those for branches of a run are longer.
-            _ => match Kmb::decode(&frame[..frame.len() - 1]) {
+            _ => match Failure::decode(&frame[..frame.len() - 1]) {
                 Ok(kmb) => kmb.case,
                 Err(_) => continue,
             },
@@ -142,7 +142,7 @@ fn control(Judge { target, mut engine, .. }: Judge) {
     let mut control = Control::new(&target.choice, number("SEED").expect("a seed") as u64);
     loop {
         let input = control.next(engine.simulated());
-        engine.run(&target.case(&[], &input), false);
+        engine.run(&target.case(&[], &input), RunOptions::PLAIN);
         if switches::hooks::log(&input) {
             return;
         }

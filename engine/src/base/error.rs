@@ -12,6 +12,8 @@ pub enum Error {
     Usage(String),
     /// A file could not be read or written.
     Io(String),
+    /// The command cannot find out what it was asked.
+    Undecided(String),
     /// A bug of vopr itself.
     Internal(String),
 }
@@ -43,6 +45,7 @@ impl Error {
         match self {
             Error::Usage(_) => exit::USAGE,
             Error::Io(_) => exit::IO,
+            Error::Undecided(_) => exit::UNDECIDED,
             Error::Internal(_) => exit::INTERNAL,
         }
     }
@@ -51,7 +54,7 @@ impl Error {
 impl fmt::Display for Error {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Error::Usage(message) | Error::Io(message) => f.write_str(message),
+            Error::Usage(message) | Error::Io(message) | Error::Undecided(message) => f.write_str(message),
             Error::Internal(message) => write!(f, "{message}; this is a bug in vopr, please report it"),
         }
     }

@@ -48,10 +48,10 @@ pub fn bug_options(bugs: &[String]) -> String {
 }
 
 /// The options that ignore these violations, each with a space before it.
-pub fn ignore_options(entries: &[String]) -> String {
+pub fn ignore_options(checks: &CheckFilter) -> String {
     let option =
         |entry: &FilterEntry| format!(" --{} {}", if entry.is_only { "only" } else { "ignore" }, quoted(&entry.name));
-    CheckFilter::decode(entries).entries.iter().map(option).collect()
+    checks.entries.iter().map(option).collect()
 }
 
 /// Formats an action: when, and what.

@@ -1,5 +1,6 @@
 //! Errors, exit codes, the debugger, files, a stopwatch, terminal output, what a system prints, and the text form of values.
 
+pub(crate) mod binary;
 pub(crate) mod checking;
 pub mod clock;
 pub mod debugger;

@@ -42,6 +42,7 @@ pub struct Project {
     pub data_dir: Option<PathBuf>,
     /// How to start the program that contains the project's code. It is only ever printed.
     pub command: Option<String>,
+    /// The systems of the project.
     pub suites: Vec<Suite>,
 }
 

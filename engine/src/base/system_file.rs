@@ -49,6 +49,20 @@ pub fn named() -> Option<PathBuf> {
     OF_COMMAND_LINE.get().cloned().or_else(|| of_variables().map(PathBuf::from))
 }
 
+/// An absolute path as all machines of a project name it: from the top of its Git checkout, or else from its
+/// `vopr.toml`, or else from the current directory. Outside of those, only the file's own name is left.
+pub(crate) fn in_project(file: &Path) -> String {
+    let beside = |name| file.ancestors().skip(1).find(|folder| folder.join(name).exists()).map(PathBuf::from);
+    let top = beside(".git").or_else(|| beside("vopr.toml")).or_else(|| std::env::current_dir().ok());
+    let relative = top.filter(|top| top.parent().is_some()).and_then(|top| file.strip_prefix(top).ok());
+    relative.map_or(file.file_name().unwrap_or_default(), Path::as_os_str).to_string_lossy().into()
+}
+
+/// A digest of an absolute path, which a file may have in its place.
+pub(crate) fn place(file: &Path) -> String {
+    format!("{:.8}", blake3::hash(file.as_os_str().as_encoded_bytes()).to_hex())
+}
+
 /// The variables that tell another process of vopr what the command line has named.
 pub fn variables() -> impl Iterator<Item = (&'static str, &'static OsStr)> {
     let trace = call_trace::OF_COMMAND_LINE.get().map(|file| (call_trace::VARIABLE, file.as_os_str()));

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use sim::{Action, ActionKind};
 
 use crate::campaigns::finding::Finding;
-use crate::stored::kmb::Kmb;
+use crate::stored::kmb::Failure;
 
 /// Findings with one cause, as numbers of the list that they are from. The first is the one with the fewest actions.
 pub type Group = Vec<usize>;
@@ -27,7 +27,7 @@ fn kind(what: &ActionKind) -> String {
 pub fn add_shapes(findings: &mut [Finding]) {
     for finding in findings {
         let file = finding.minimized.as_ref().map_or(&finding.file, |smaller| &smaller.file);
-        finding.shape = Kmb::read_stored(file).ok().map(|kmb| shape(&kmb.case.actions));
+        finding.shape = Failure::read_stored(file).ok().map(|kmb| shape(&kmb.case.actions));
     }
 }
 

@@ -17,7 +17,7 @@ use crate::cases::cause;
 use crate::cases::violation::Violation;
 use crate::stored::by_system::{self, Owner};
 use crate::stored::description;
-use crate::stored::kmb::{Kmb, KmbFile, Origin, ReadError};
+use crate::stored::kmb::{Failure, Origin, ReadError};
 
 /// Files after these are not looked at.
 pub const FILES_MAX: usize = 10_000;
@@ -28,15 +28,15 @@ const MINIMIZED: &str = ".min.kmb";
 
 /// A failure file.
 #[derive(Clone, Debug)]
-pub struct Failure {
+pub struct ListedFailure {
     /// Its name in the directory.
     pub file: String,
     /// What is in it, but for what only takes memory.
-    pub kmb: Kmb,
+    pub kmb: Failure,
     /// Where the case came from, in words.
     pub origin: String,
     /// The smaller case beside it.
-    pub minimized: Option<(String, Kmb)>,
+    pub minimized: Option<(String, Failure)>,
 }
 
 /// Of a longer text in a failure file only the beginning is kept.
@@ -44,9 +44,9 @@ const TEXT_MAX: usize = 2_000;
 /// Of the progress of a campaign with a target no more than so many points are kept.
 const POINTS_MAX: usize = 4_096;
 
-impl Failure {
+impl ListedFailure {
     /// Keeps of a file what is shown of it: a directory may have thousands of files, and each of them may be large.
-    fn new(file: String, mut kmb: Kmb) -> Self {
+    fn new(file: String, mut kmb: Failure) -> Self {
         let origin = description::origin(&kmb);
         if let Origin::Fuzz { input, .. } = &mut kmb.origin {
             *input = Vec::new();
@@ -57,11 +57,12 @@ impl Failure {
             }
         }
         kmb.case.actions.shrink_to_fit();
-        Failure { file, kmb, origin, minimized: None }
+        kmb.cluster = kmb.cluster.map(|it| Box::new(it.summary()));
+        ListedFailure { file, kmb, origin, minimized: None }
     }
 
     /// The smallest case there is.
-    pub fn smallest(&self) -> &Kmb {
+    pub fn smallest(&self) -> &Failure {
         self.minimized.as_ref().map_or(&self.kmb, |(_, kmb)| kmb)
     }
 
@@ -163,7 +164,7 @@ impl Past {
 #[derive(Clone, Debug, Default)]
 pub struct Data {
     /// The failure files that can be read, by name.
-    pub failures: Vec<Failure>,
+    pub failures: Vec<ListedFailure>,
     /// Those that cannot, and why.
     pub unreadable: Vec<(String, String)>,
     /// Whether there are more files than were looked at.
@@ -232,16 +233,16 @@ impl Directory {
         let mut data = Data { more: names.len() > FILES_MAX, ..Data::default() };
         names.truncate(FILES_MAX);
         let shows_all = !system_file::TESTED.get().is_some_and(|(_, hides_others)| *hides_others);
-        names.retain(|name| shows_all || !by_system::is_foreign(&directory.join(name), directory));
+        names.retain(|name| shows_all || !by_system::is_foreign(&directory.join(name)));
         let (mut smaller, mut causes) = (BTreeMap::new(), BTreeMap::new());
         for name in names {
-            let file = KmbFile::read_stored(&directory.join(&name));
-            causes.extend(file.as_ref().ok().and_then(KmbFile::cause).map(|cause| (name.clone(), cause)));
-            match (file.map(|file| file.kmb), name.strip_suffix(MINIMIZED)) {
+            let file = Failure::read_stored(&directory.join(&name));
+            causes.extend(file.as_ref().ok().and_then(Failure::cause).map(|cause| (name.clone(), cause)));
+            match (file, name.strip_suffix(MINIMIZED)) {
                 (Ok(kmb), Some(stem)) => {
-                    smaller.insert(format!("{stem}.kmb"), Failure::new(name, kmb));
+                    smaller.insert(format!("{stem}.kmb"), ListedFailure::new(name, kmb));
                 }
-                (Ok(kmb), None) => data.failures.push(Failure::new(name, kmb)),
+                (Ok(kmb), None) => data.failures.push(ListedFailure::new(name, kmb)),
                 (Err(error), _) => data.unreadable.push((name, reason(&error))),
             }
         }
@@ -325,8 +326,8 @@ impl Data {
     }
 
     /// The failures that break this invariant.
-    pub fn failures_of<'a>(&'a self, invariant: &'a str) -> impl Iterator<Item = &'a Failure> {
-        let broken = move |it: &&Failure| it.kmb.expected.as_ref().is_some_and(|it| it.invariant == invariant);
+    pub fn failures_of<'a>(&'a self, invariant: &'a str) -> impl Iterator<Item = &'a ListedFailure> {
+        let broken = move |it: &&ListedFailure| it.kmb.expected.as_ref().is_some_and(|it| it.invariant == invariant);
         self.failures.iter().filter(broken)
     }
 

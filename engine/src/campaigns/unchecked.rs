@@ -13,7 +13,7 @@ use crate::base::terminal::count;
 use crate::base::{files, format};
 use crate::campaigns::evidence::Evidence;
 use crate::stored::by_system::system_folder;
-use crate::stored::kmb::KmbFile;
+use crate::stored::kmb::Failure;
 use crate::systems::{Engine, SystemEntry, WithData};
 
 /// The folder of a data directory that has a file for each reason.
@@ -54,7 +54,7 @@ impl CutOffRuns {
     }
 
     /// Writes that file, in the place of an earlier one.
-    pub fn save(&self, kmb: &KmbFile, directory: &Path) -> std::io::Result<PathBuf> {
+    pub fn save(&self, kmb: &Failure, directory: &Path) -> std::io::Result<PathBuf> {
         let (file, bytes) = (self.file(directory), kmb.encode().map_err(std::io::Error::other)?);
         std::fs::create_dir_all(system_folder(directory).join(FOLDER))?;
         files::write(&file, Existing::Own, &bytes).map(|()| file)

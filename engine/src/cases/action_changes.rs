@@ -20,7 +20,7 @@ pub fn shift(when: &mut When, draw: &mut Draw) {
     match when {
         When::InOrder => {}
         When::Every(every) => {
-            *when = Every { gap: every.gap.saturating_add_signed(step(draw, 8) as i8), ..*every }.into()
+            *when = Every { gap: every.gap.saturating_add_signed(step(draw, 8) as i8), ..*every }.into();
         }
         When::At(at) => stepped(at, step(draw, 4_096), UNIT),
         When::Site(site) => recount(&mut site.count, draw),

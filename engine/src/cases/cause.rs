@@ -2,31 +2,13 @@
 //! command means by "the same bug".
 
 use std::fmt;
-use std::ops::Deref;
 
 use serde::{Deserialize, Serialize};
 use sim::invariants::process::no_panic;
-use sim::{Outcome, Step, Verdict};
+use sim::{Outcome, Verdict};
 
 use crate::cases::needs::Needs;
-use crate::cases::revision;
-
-/// The outcome of a run, with the step at which it broke an invariant.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Stepped {
-    /// The outcome.
-    pub outcome: Outcome,
-    /// The step, if the violation [has one](sim::observers::trace::Trace::wrong_step).
-    pub step: Option<Step>,
-}
-
-impl Deref for Stepped {
-    type Target = Outcome;
-
-    fn deref(&self) -> &Outcome {
-        &self.outcome
-    }
-}
+use crate::migrate::revision;
 
 /// The identity of a violation.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -35,7 +17,7 @@ pub struct Cause {
     pub invariant: String,
     /// Which rule of it. For a panic: its file and its words, without the line, which moves with every edit.
     pub rule: String,
-    /// The [step](sim::Step) in words, if the violation [has one](Stepped::step). Files before version 4 have none.
+    /// The [step](sim::Step) in words, if the violation [has one](Outcome::step). Files before version 4 have none.
     /// For servers: the kinds of faults that the failure needs.
     pub step: Option<String>,
 }
@@ -48,7 +30,7 @@ impl Cause {
     }
 
     /// The cause of the violation at which a run ended, if it did.
-    pub fn of(outcome: &Stepped) -> Option<Self> {
+    pub fn of(outcome: &Outcome) -> Option<Self> {
         let Verdict::Violated(violation) = &outcome.verdict else { return None };
         Some(Cause::new(violation.invariant, violation.rule, outcome.step.map(|step| step.to_string())))
     }
@@ -99,6 +81,7 @@ impl fmt::Display for Cause {
 #[cfg(test)]
 mod tests {
     use scenarios::ScenarioType;
+    use sim::RunOptions;
 
     use super::*;
     use crate::systems::{Engine, SYSTEMS};
@@ -106,7 +89,7 @@ mod tests {
     fn first_cause(kind: ScenarioType, bug: &str) -> Cause {
         let (scenario, mut engine) = (kind.create_scenario(), Engine::without_coverage(&SYSTEMS[0]));
         let run =
-            |seed| Cause::of(&engine.run_with_step(&scenario.random_case("vsr", &[bug.to_string()], seed), false));
+            |seed| Cause::of(&engine.run(&scenario.random_case("vsr", &[bug.to_string()], seed), RunOptions::PLAIN));
         (0..200).find_map(run).expect("the bug is found")
     }
 

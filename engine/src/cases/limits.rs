@@ -3,7 +3,6 @@
 
 use sim::base::ids::REPLICAS_MAX;
 use sim::base::time::SECOND;
-use sim::invariants::check_filter::CheckFilter;
 use sim::plan::Detail;
 use sim::plan::detail::BANDWIDTH_MIN;
 use sim::{Action, BugSet, Case, Lie, ReplicaId, Target, Time};
@@ -41,12 +40,11 @@ pub fn check_stored(case: &Case) -> Result<(), String> {
         return Err(format!("{} planted bugs; at most {} are allowed", case.bugs.len(), BugSet::MAX));
     }
     case.bugs.iter().try_for_each(|bug| check_name("bug", bug))?;
-    let entries = CheckFilter::decode(&case.ignored).entries;
+    let entries = &case.checks.entries;
     if entries.len() > IGNORED_MAX {
         return Err(format!("{} ignored violations; at most {IGNORED_MAX} are allowed", entries.len()));
     }
-    sim::world::input::encoding::check_steps(case)?;
-    entries.iter().try_for_each(|entry| check_ignored(&entry.to_string()))?;
+    entries.iter().try_for_each(|entry| check_ignored(&entry.name))?;
     let replicas = case.config.cluster.replicas;
     if let Some(liar) = case.liars.iter().find(|liar| liar.0 >= replicas) {
         return Err(format!("the liar is {liar}; there are {replicas} replicas"));
@@ -60,7 +58,7 @@ pub fn check_stored(case: &Case) -> Result<(), String> {
 /// Whether an ignored violation is an invariant, or an invariant and a rule.
 #[inline]
 pub fn check_ignored(entry: &str) -> Result<(), String> {
-    let entry = entry.strip_prefix(sim::invariants::ignored::ONLY).unwrap_or(entry);
+    let entry = entry.strip_prefix(sim::invariants::check_filter::ONLY).unwrap_or(entry);
     let (invariant, rule) = entry.split_once(": ").unwrap_or((entry, ""));
     check_name("invariant", invariant)?;
     check_sentence("rule", rule)

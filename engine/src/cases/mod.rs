@@ -3,13 +3,11 @@
 pub mod action_changes;
 pub mod cause;
 pub mod crash;
-pub(crate) mod endings;
 pub mod fault_classes;
 pub mod headline;
 pub mod limits;
 pub(crate) mod needs;
 pub mod observed;
 pub(crate) mod played;
-pub mod revision;
 pub mod seeds;
 pub mod violation;

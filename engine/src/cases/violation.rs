@@ -10,7 +10,7 @@ use sim::invariants::diagnosis;
 use sim::invariants::process::no_panic;
 use sim::{ReplicaSet, Time};
 
-use crate::cases::{endings, revision};
+use crate::migrate::{causes, revision};
 
 /// A broken invariant. The order of the fields is that of the `.kmb` file and of all JSON.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -55,8 +55,7 @@ impl Violation {
         if revision::invariant_of(&self.invariant, &self.rule) != violation.invariant {
             return false;
         }
-        if self.rule != no_panic::ANY
-            && endings::covers(&self.broken().to_string(), violation.invariant, violation.rule)
+        if self.rule != no_panic::ANY && causes::covers(&self.broken().to_string(), violation.invariant, violation.rule)
         {
             return true;
         }

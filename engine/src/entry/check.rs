@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 
 use scenarios::Scenario;
 use sim::protocol::terms::stored_name;
-use sim::{Action, ActionKind, System, Verdict, When};
+use sim::{Action, ActionKind, RunOptions, System, Verdict, When};
 
 use crate::analysis::explain::explain_run;
 use crate::analysis::minimize::{Minimizer, Strategy};
@@ -24,7 +24,7 @@ use crate::execute::policy::Policy;
 use crate::execute::tally::Tally;
 use crate::search::explore::Exploration;
 use crate::stored::ignored;
-use crate::stored::kmb::KmbFile;
+use crate::stored::kmb::Failure;
 use crate::stored::known::Known;
 use crate::systems::{Engine, SystemEntry, with_system};
 
@@ -52,7 +52,7 @@ fn applicable(system: &SystemEntry) -> Vec<Scenario> {
 }
 
 /// Runs a scenario up to its first violation, whose file is the error.
-fn explore(executor: &mut Executor, exploration: &Exploration, scenario: &Scenario) -> Result<Tally, Box<KmbFile>> {
+fn explore(executor: &mut Executor, exploration: &Exploration, scenario: &Scenario) -> Result<Tally, Box<Failure>> {
     let mut tally = Tally::default();
     for number in 0..exploration.iterations {
         let run = executor.run(exploration.numbered(scenario, number));
@@ -75,7 +75,7 @@ fn goes_on_from_copies(system: &'static SystemEntry, scenario: &Scenario) -> boo
     let mut case = scenario.random_case(system.name, &[], seed);
     let middle = When::At(case.config.heal_at / 2);
     case.actions.push(Action { when: middle, what: ActionKind::Branch { draws: 1 } });
-    engine.run(&case, false) == engine.run(&case, false)
+    engine.run(&case, RunOptions::PLAIN) == engine.run(&case, RunOptions::PLAIN)
 }
 
 /// Runs every scenario that applies to the system, without a planted bug. Prints how many runs were cut off, and which invariants
@@ -138,7 +138,7 @@ fn check_all(system: &'static SystemEntry, ignored: Vec<String>, file: Option<&P
 }
 
 /// Minimizes a failure, saves it, and tells it.
-fn failure(system: &'static SystemEntry, found: KmbFile, scenario: &str) -> String {
+fn failure(system: &'static SystemEntry, found: Failure, scenario: &str) -> String {
     let mut minimizer = Minimizer {
         strategy: Strategy::Delta,
         jobs: 1,
@@ -148,15 +148,15 @@ fn failure(system: &'static SystemEntry, found: KmbFile, scenario: &str) -> Stri
     };
     let mut engine = Engine::without_coverage(system);
     let small = minimizer.minimize(&found.case).ok().flatten().map(|small| {
-        let outcome = engine.run_with_step(&small.case, false);
-        KmbFile::new(small.case, system.version, found.origin.clone(), Some(&outcome))
+        let outcome = engine.run(&small.case, RunOptions::PLAIN);
+        Failure::new(small.case, system.version, found.origin.clone(), Some(&outcome))
     });
     // A failure behind a known bug, or one that persists with its remedy, has another cause when it runs alone.
     let kmb = small.filter(|small| small.cause() == found.cause()).unwrap_or(found);
     let (Violation { expected, seen, .. }, cause) = kmb.expected.clone().zip(kmb.cause()).expect("a violation");
     let [expected, seen] = [expected, seen].map(|text| system.wording().of(&cause.invariant, &text));
     let mut text = format!("{}, in {scenario}\n", system.wording().cause(&cause));
-    if let Verdict::Violated(violation) = engine.run(&kmb.case, true).verdict {
+    if let Verdict::Violated(violation) = engine.run(&kmb.case, RunOptions::RECORDED).verdict {
         for step in explain_run(&kmb.case, &engine, &violation).0.steps {
             let _ = writeln!(text, "  {:>12}  {}", engine.wording().clock.moment(step.at), step.text);
         }
@@ -201,7 +201,7 @@ pub fn check_bugs<S: System>() {
         scenarios.retain(|scenario| bug.scenarios.contains(&scenario.name));
         assert!(!scenarios.is_empty(), "{}: none of {:?} applies to {}", bug.name, bug.scenarios, system.name);
         let found: Vec<_> =
-            scenarios.iter().filter_map(|it| explore(&mut executor, &exploration, it).err()?.kmb.expected).collect();
+            scenarios.iter().filter_map(|it| explore(&mut executor, &exploration, it).err()?.expected).collect();
         assert!(!found.is_empty(), "{}: not found in {runs} runs of {:?}", bug.name, bug.scenarios);
         for Violation { invariant, rule, .. } in found {
             assert!(

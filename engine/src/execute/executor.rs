@@ -2,16 +2,17 @@
 
 use std::collections::BTreeMap;
 
-use sim::world::input::RunInput;
-use sim::{Branch, Verdict, Violation};
+use scenarios::{Scenario, ending};
+use sim::{Case, RunOptions, Verdict, Violation};
 
-use crate::cases::cause::{Cause, Stepped};
+use crate::cases::cause::Cause;
 use crate::execute::needed::{self, Examined};
 use crate::execute::result::RunResult;
 use crate::execute::{past_known, patience, remedied};
-use crate::stored::kmb::{KmbFile, Origin};
+use crate::stored::kmb::{Failure, Origin};
 use crate::stored::known::Known;
-use crate::systems::Engine;
+use crate::systems::{Engine, described};
+use sim::Outcome;
 
 /// A stall that has persisted so often in a library is believed from then on. For servers, once is enough.
 const CONFIRMATIONS: u8 = 3;
@@ -28,14 +29,40 @@ pub(crate) struct Executor {
     confirmed: BTreeMap<Cause, u8>,
 }
 
+/// A case that is to be run.
+pub(crate) struct Job {
+    pub case: Case,
+    pub options: RunOptions,
+    pub origin: Origin,
+}
+
+impl Job {
+    /// A case as it is.
+    pub fn plain(case: Case, origin: Origin) -> Job {
+        Job { case, options: RunOptions::PLAIN, origin }
+    }
+
+    /// A case that a scenario has just made, with what else its seed draws.
+    pub fn drawn(scenario: &Scenario, mut case: Case, origin: Origin) -> Job {
+        case.tests_failover = ending::tests_failover(scenario, &case);
+        case.servers.symptoms = described::symptoms(scenario, &case);
+        Job {
+            case,
+            options: RunOptions { confirms_stall: ending::confirms_stalls(scenario), ..RunOptions::PLAIN },
+            origin,
+        }
+    }
+}
+
 /// A case and what it has shown.
 #[allow(clippy::struct_excessive_bools, reason = "independent facts about a run")]
 pub(crate) struct Run<'a> {
-    pub input: RunInput,
+    pub case: Case,
+    pub options: RunOptions,
     pub origin: Origin,
-    pub outcome: Stepped,
+    pub outcome: Outcome,
     pub result: RunResult,
-    /// Whether the violation follows a known cause. `input` is then one that shows it without the list.
+    /// Whether the violation follows a known cause. `case` is then one that shows it without the list.
     pub is_behind_known: bool,
     /// Whether its cause has the needs of a familiar bug, without a run that confirms them.
     pub is_presumed: bool,
@@ -55,38 +82,39 @@ impl Executor {
     }
 
     /// Runs a case with all checks.
-    pub fn run(&mut self, input: (RunInput, Origin)) -> Run<'_> {
-        self.run_once(input, None).past_known()
+    pub fn run(&mut self, job: Job) -> Run<'_> {
+        self.run_once(job).past_known()
     }
 
     /// Runs a case of a search up to its first violation, or to a known one beyond the promise. That one would excuse
     /// whatever follows, and a broken cluster can take ten times as long as others.
-    pub fn search(&mut self, (mut input, origin): (RunInput, Origin)) -> Run<'_> {
-        input.ending.stops_at_diagnosis = !self.known.entries().is_empty();
-        self.run_once((input, origin), None)
+    pub fn search(&mut self, mut job: Job) -> Run<'_> {
+        job.options.stops_at_diagnosis = !self.known.entries().is_empty();
+        self.run_once(job)
     }
 
     /// Runs a case, or a branch of it, up to its first violation.
-    pub fn run_once(&mut self, (mut input, origin): (RunInput, Origin), branch: Option<Branch>) -> Run<'_> {
-        let mut outcome = self.engine.run_input(&input, branch, false);
-        let mut is_stopped = std::mem::take(&mut input.ending.stops_at_diagnosis)
+    pub fn run_once(&mut self, Job { mut case, mut options, origin }: Job) -> Run<'_> {
+        let mut outcome = self.engine.run(&case, options);
+        let mut is_stopped = std::mem::take(&mut options.stops_at_diagnosis)
             && matches!(&outcome.verdict, Verdict::Violated(it) if outcome.beyond_the_promise.as_ref() == Some(it));
         if is_stopped && self.known.beyond_the_promise(&outcome).is_none() {
-            (outcome, is_stopped) = (self.engine.run_input(&input, branch, false), false);
+            (outcome, is_stopped) = (self.engine.run(&case, options), false);
         }
-        let mut result = self.result(&input, &outcome, branch);
+        let mut result = self.result(&case, options, &outcome);
         if matches!(result, RunResult::Violated(_))
-            && let Some(slow) = self.recovery(&input, &outcome, branch)
+            && let Some(slow) = self.recovery(&case, options, &outcome)
         {
-            (input, outcome) = slow;
-            result = self.result(&input, &outcome, branch);
+            (case, options, outcome) = slow;
+            result = self.result(&case, options, &outcome);
         }
         // Variants of a failure have other seeds, and have to keep its steps.
         if let Some(steps) = self.engine.step_feed().steps().filter(|_| !self.engine.has_passed()) {
-            input.steps = Some(steps.to_vec());
+            case.steps = Some(steps.to_vec());
         }
         Run {
-            input,
+            case,
+            options,
             origin,
             result,
             outcome,
@@ -101,41 +129,41 @@ impl Executor {
     }
 
     /// The result of the engine's last run.
-    fn result(&mut self, input: &RunInput, outcome: &Stepped, branch: Option<Branch>) -> RunResult {
+    fn result(&mut self, case: &Case, options: RunOptions, outcome: &Outcome) -> RunResult {
         let (system, other) = (self.engine.system(), &mut self.engine_past_known);
-        let repeat =
-            |it: &RunInput| other.get_or_insert_with(|| Engine::without_coverage(system)).run_input(it, branch, false);
+        let repeat = |it: &Case| other.get_or_insert_with(|| Engine::without_coverage(system)).run(it, options);
         match RunResult::of(outcome, self.engine.cut_off(), &self.known) {
-            RunResult::Known(cause, _) if remedied::persists(&self.known, input, outcome, repeat) => {
-                RunResult::Violated(cause)
+            RunResult::Known(known, _) if remedied::persists(&self.known, case, outcome, repeat) => {
+                RunResult::Violated(known)
             }
             result => result,
         }
     }
 
     /// If a run has ended in a new stall, repeats it with more time. Returns that run if the system recovers in it.
-    fn recovery(&mut self, input: &RunInput, outcome: &Stepped, branch: Option<Branch>) -> Option<(RunInput, Stepped)> {
+    fn recovery(&mut self, case: &Case, options: RunOptions, outcome: &Outcome) -> Option<(Case, RunOptions, Outcome)> {
         let Verdict::Violated(violation) = &outcome.verdict else { return None };
-        let longer = patience::longer(&self.engine, input, violation)?;
+        let longer = patience::longer(&self.engine, case, violation).filter(|_| options.confirms_stall)?;
+        let patient = RunOptions { waits_longer: true, ..options };
         let is_stall = patience::is_stall(&self.engine, violation);
         let confirmed = self.confirmed.entry(Cause::of(outcome)?).or_default();
         if *confirmed >= if self.engine.system().is_described() { 1 } else { CONFIRMATIONS } {
             return None;
         }
         (self.on_suspicion)(true);
-        let mut later = self.engine.run_input(&longer, branch, false);
+        let mut later = self.engine.run(&longer, patient);
         // Only a core that has served clears an outage under faults.
         let is_tested = is_stall || self.engine.exercised().failover.is_some();
         // A known bug may end the run after that.
         let is_excused = !is_stall && self.known.ends(&later).is_some();
         if (self.engine.has_passed() || is_excused) && is_tested {
-            later.outcome.ignored.retain(|entry| input.checks.ignored().any(|own| own == entry));
+            later.ignored.retain(|entry| case.checks.ignored().any(|own| own == entry));
             (self.on_suspicion)(false);
-            return Some((longer, later));
+            return Some((longer, patient, later));
         }
         *confirmed += 1;
         // Callers read the run of the failure from the engine.
-        self.engine.run_input(input, branch, false);
+        self.engine.run(case, options);
         None
     }
 }
@@ -149,7 +177,7 @@ impl Run<'_> {
             RunResult::Violated(cause) if needed::applies(system, cause) => cause.clone(),
             _ => return self,
         };
-        let actual = needed::as_run(&self.input.to_case(), self.engine);
+        let actual = needed::as_run(&self.case, self.engine);
         let earlier = examined.needs.entry(cause.clone()).or_default();
         let familiar: Vec<_> = self.known.needs_of(&cause).chain(earlier.iter().copied()).collect();
         let kinds = needed::kinds_in(system, &actual);
@@ -164,7 +192,7 @@ impl Run<'_> {
             }
             examined.runs += 1;
             let engine = self.engine_past_known.get_or_insert_with(|| Engine::without_coverage(system));
-            Cause::of(&engine.run_with_step(variant, false)).as_ref() == Some(&cause)
+            Cause::of(&engine.run(variant, RunOptions::PLAIN)).as_ref() == Some(&cause)
         });
         let presumed = presumed.filter(|_| is_cut_short);
         self.is_presumed = presumed.is_some();
@@ -178,11 +206,11 @@ impl Run<'_> {
     pub fn past_known(mut self) -> Self {
         let (RunResult::Known(cause, _), false) = (&self.result, self.is_stopped) else { return self };
         let system = self.engine.system();
-        let Some(past) = past_known::input_past(system, &self.input, cause, self.known) else { return self };
+        let Some(past) = past_known::case_past(system, &self.case, cause, self.known) else { return self };
         let engine = self.engine_past_known.get_or_insert_with(|| Engine::without_coverage(system));
-        if let Some((input, outcome)) = past_known::violation_in(engine, &self.input, past, self.known) {
+        if let Some((case, outcome)) = past_known::violation_in(engine, (&self.case, self.options), past, self.known) {
             self.result = RunResult::of(&outcome, engine.cut_off(), self.known);
-            self.input = input;
+            self.case = case;
             self.outcome = outcome;
             self.is_behind_known = true;
         }
@@ -205,9 +233,9 @@ impl Run<'_> {
         if let Verdict::Violated(violation) = &self.outcome.verdict { Some(violation) } else { None }
     }
 
-    pub fn kmb(&self) -> KmbFile {
+    pub fn kmb(&self) -> Failure {
         let file =
-            KmbFile::new(self.input.to_case(), self.engine.system().version, self.origin.clone(), Some(&self.outcome));
-        KmbFile { step: self.result.cause().and_then(|cause| cause.step.clone()), ..file }
+            Failure::new(self.case.clone(), self.engine.system().version, self.origin.clone(), Some(&self.outcome));
+        Failure { step: self.result.cause().and_then(|cause| cause.step.clone()), ..file }
     }
 }

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use scenarios::Scenario;
 use serde::{Deserialize, Serialize};
 use sim::observers::outcomes::ActionOutcome;
-use sim::{ActionKind, Case, Mark, When};
+use sim::{ActionKind, Case, Mark, RunOptions, When};
 
 use crate::base::format;
 use crate::cases::limits;
@@ -28,8 +28,7 @@ impl Fate {
     pub(crate) fn of_actions(case: &Case, engine: &Engine) -> Vec<Fate> {
         // A `Lie` that the system has no code for becomes a `Falsify` of any field, without this mark.
         let is_untold = |field| case.marks.contains(&Mark::Falsified) && !engine.exercised().falsified.contains(field);
-        let lacks_function =
-            |what| matches!(*what, ActionKind::HoldIn { name, .. } if !engine.exercised().functions.contains(&name));
+        let lacks_function = |what: &ActionKind| matches!(*what, ActionKind::HoldIn { name, .. } if !engine.exercised().functions.contains(&name));
         // The first of these actions is due at once in a system that plays rounds.
         let mut in_order =
             case.actions.iter().zip(engine.outcomes().actions()).filter(|(it, _)| it.when == When::InOrder);
@@ -117,12 +116,12 @@ pub fn ignored_settings(scenario: &Scenario, cases: &[Case], engine: &mut Engine
         if open.is_empty() {
             break;
         }
-        let digest = engine.run(case, false).digest;
+        let digest = engine.run(case, RunOptions::PLAIN).digest;
         open.retain(|setting| {
             let mut config = case.config.clone();
             let is_set = config.set(setting.name, setting.value).is_ok();
             let other = Case { config, ..case.clone() };
-            is_set && limits::check(&other).is_ok() && engine.run(&other, false).digest == digest
+            is_set && limits::check(&other).is_ok() && engine.run(&other, RunOptions::PLAIN).digest == digest
         });
     }
     open.iter().map(|setting| setting.name.to_string()).collect()

@@ -4,8 +4,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use scenarios::remarks::CRASH_IN;
 use sim::observers::outcomes::ActionOutcome;
-use sim::world::input::RunInput;
-use sim::world::input::encoding::without_failover;
 use sim::{Action, ActionKind, Case};
 
 use crate::cases::cause::Cause;
@@ -28,8 +26,8 @@ pub(crate) fn applies(system: &SystemEntry, cause: &Cause) -> bool {
 pub(crate) fn kinds_in(system: &SystemEntry, case: &Case) -> Needs {
     let network = &case.config.network;
     // The failover phase cuts nodes off.
-    let has_failover = RunInput::from(case).ending.tests_failover;
-    let steady = if has_failover || network.loss > 0 || network.duplication > 0 { Needs::NETWORK } else { Needs::NONE };
+    let steady =
+        if case.tests_failover || network.loss > 0 || network.duplication > 0 { Needs::NETWORK } else { Needs::NONE };
     let all = case.actions.iter().map(|action| Needs::of(&action.what)).fold(steady, Needs::with).completed();
     if system.description().is_some_and(|it| it.layout().only_kills.is_some()) {
         all.without(Needs::POWER)
@@ -52,7 +50,7 @@ pub(crate) fn reduced(case: &Case, kinds: Needs) -> Case {
     case.actions.retain(|action| kinds.keeps(&action.what));
     if !kinds.has(Needs::NETWORK) {
         (case.config.network.loss, case.config.network.duplication) = (0, 0);
-        case = without_failover(&case);
+        case.tests_failover = false;
     }
     case
 }
@@ -72,12 +70,11 @@ pub(crate) fn with_kills(case: &Case, kinds: Needs, replaced: &[Needs]) -> Case 
 fn variants(case: &Case, kinds: Needs) -> Vec<Case> {
     let mut all = vec![reduced(case, kinds), with_kills(case, kinds, &[Needs::SHUTDOWN, Needs::FAILED_CALL])];
     all.dedup();
-    let with_only_kills = |mut input: RunInput| {
-        let has_crash = input.plain.actions.iter().any(|action| Needs::of(&action.what) == Needs::POWER);
-        input.servers.only_kills |= has_crash && !kinds.has(Needs::POWER);
-        Case::from(input)
-    };
-    all.into_iter().map(RunInput::from).map(with_only_kills).collect()
+    for case in &mut all {
+        let has_crash = case.actions.iter().any(|action| Needs::of(&action.what) == Needs::POWER);
+        case.servers.only_kills |= has_crash && !kinds.has(Needs::POWER);
+    }
+    all
 }
 
 /// What the failure of a case needs. `fails` runs a case, and says whether it shows that failure. `familiar` has the needs of

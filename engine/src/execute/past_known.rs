@@ -4,16 +4,15 @@
 //! [local rules](sim::System::LOCAL_RULES) are the exception. So a case that ends at a known cause is run a second time: that run
 //! checks only the local rules that are not known, and goes on after every other violation.
 
-use sim::Case;
-use sim::invariants::check_filter::CheckFilter;
 use sim::invariants::ignored::covers;
 use sim::invariants::{diagnosis, liveness};
-use sim::world::input::RunInput;
+use sim::{Case, RunOptions};
 
-use crate::cases::cause::{Cause, Stepped};
+use crate::cases::cause::Cause;
 use crate::stored::known::Known;
 use crate::stored::named;
 use crate::systems::{Engine, SystemEntry};
+use sim::Outcome;
 
 /// Whether a search runs this input past its known cause. Such a run takes several times as long, so of the inputs that reach
 /// no new state, only one in eight gets it.
@@ -23,22 +22,21 @@ pub(crate) fn is_worth_it(input: &[u8], is_new: bool) -> bool {
 
 /// If a run ended at a known cause, runs its case past that cause. Returns the violation of a local rule that follows, with a case
 /// that shows this violation without the list of known causes.
-pub fn violation_behind(engine: &mut Engine, case: &Case, outcome: &Stepped, known: &Known) -> Option<(Case, Stepped)> {
+pub fn violation_behind(engine: &mut Engine, case: &Case, outcome: &Outcome, known: &Known) -> Option<(Case, Outcome)> {
     known.ends(outcome)?;
-    let input = case.into();
-    let past = input_past(engine.system(), &input, &Cause::of(outcome)?, known)?;
-    violation_in(engine, &input, past, known).map(|(showing, outcome)| (showing.into(), outcome))
+    let past = case_past(engine.system(), case, &Cause::of(outcome)?, known)?;
+    violation_in(engine, (case, RunOptions::PLAIN), past, known)
 }
 
-/// The same with the [input that goes on](input_past).
+/// The same with the [case that goes on](case_past).
 pub(super) fn violation_in(
     engine: &mut Engine,
-    input: &RunInput,
-    mut past: RunInput,
+    (case, options): (&Case, RunOptions),
+    mut past: Case,
     known: &Known,
-) -> Option<(RunInput, Stepped)> {
+) -> Option<(Case, Outcome)> {
     let behind = loop {
-        let found = Cause::of(&engine.run_input(&past, None, false))?;
+        let found = Cause::of(&engine.run(&past, options))?;
         // An entry that names a cause by its id is recognized only now.
         match found.to_string() {
             _ if !known.covers(&found) => break found,
@@ -46,23 +44,23 @@ pub(super) fn violation_in(
             entry => past.checks.ignore([entry]),
         }
     };
-    let mut showing = input_showing(input.clone(), &behind, known);
-    let outcome = engine.run_input(&showing, None, false);
+    let mut showing = case_showing(case.clone(), &behind, known);
+    let outcome = engine.run(&showing, options);
     // Reports print the entries as options, so those without an effect are left out.
     showing
         .checks
         .entries
-        .retain(|it| it.is_only || input.checks.entries.contains(it) || outcome.ignored.contains(&it.name));
+        .retain(|it| it.is_only || case.checks.entries.contains(it) || outcome.ignored.contains(&it.name));
     Some((showing, outcome))
 }
 
-/// The input that goes on after `ended_at` and checks the local rules that are not known. `None` if that would check nothing more.
-pub(crate) fn input_past(system: &SystemEntry, input: &RunInput, ended_at: &Cause, known: &Known) -> Option<RunInput> {
+/// The case that goes on after `ended_at` and checks the local rules that are not known. `None` if that would check nothing more.
+pub(crate) fn case_past(system: &SystemEntry, case: &Case, ended_at: &Cause, known: &Known) -> Option<Case> {
     // Liveness is checked when the run is over.
-    if ended_at.invariant == liveness::NAME || input.checks.is_selective() {
+    if ended_at.invariant == liveness::NAME || case.checks.is_selective() {
         return None;
     }
-    let mut past = input.clone();
+    let mut past = case.clone();
     past.checks.is_brief = true;
     for local in system.local_rules() {
         let (invariant, rule) = local.split_once(": ").unwrap_or((&local, ""));
@@ -78,9 +76,9 @@ pub(crate) fn input_past(system: &SystemEntry, input: &RunInput, ended_at: &Caus
     past.checks.is_selective().then_some(past)
 }
 
-/// The input that ends at this cause, and not at a known bug that breaks the same rule earlier.
-pub(crate) fn input_showing(input: RunInput, behind: &Cause, known: &Known) -> RunInput {
-    let mut showing = with_only(input, behind.to_string());
+/// The case that ends at this cause, and not at a known bug that breaks the same rule earlier.
+pub(crate) fn case_showing(case: Case, behind: &Cause, known: &Known) -> Case {
+    let mut showing = with_only(case, behind.to_string());
     showing.checks.ignore(diagnoses(known).filter(|entry| !named::names(entry, behind)));
     showing
 }
@@ -93,24 +91,18 @@ fn diagnoses(known: &Known) -> impl Iterator<Item = String> {
 
 /// The case that checks only this rule or cause.
 pub fn checking_only(case: &Case, checked: &str) -> Case {
-    with_only(case.into(), checked.to_string()).into()
+    with_only(case.clone(), checked.to_string())
 }
 
-fn with_only(mut input: RunInput, checked: String) -> RunInput {
-    input.checks.entries.retain(|entry| !entry.is_only);
-    input.checks.is_brief = false;
-    input.checks.select(checked);
-    input
+fn with_only(mut case: Case, checked: String) -> Case {
+    case.checks.entries.retain(|entry| !entry.is_only);
+    case.checks.is_brief = false;
+    case.checks.select(checked);
+    case
 }
 
 /// The same case, ended soon after its faults. Up to then, its run is the same.
-pub(crate) fn brief(case: Case) -> Case {
-    let mut input = RunInput::from(case);
-    input.checks.is_brief = true;
-    input.into()
-}
-
-/// Whether the case checks only some rules.
-pub fn is_selective(case: &Case) -> bool {
-    CheckFilter::decode(&case.ignored).is_selective()
+pub(crate) fn brief(mut case: Case) -> Case {
+    case.checks.is_brief = true;
+    case
 }

@@ -1,10 +1,9 @@
 //! The run that tells a slow system from a stalled one.
 
 use sim::invariants::{availability, diagnosis, liveness};
-use sim::world::input::RunInput;
-use sim::{Action, ActionKind, Case, Feature, Verdict, Violation, When};
+use sim::{Action, ActionKind, Case, Feature, RunOptions, Verdict, Violation, When};
 
-use crate::execute::executor::Executor;
+use crate::execute::executor::{Executor, Job};
 use crate::stored::kmb::Origin;
 use crate::stored::known::Known;
 use crate::stored::stalls::is_unmarked_stall;
@@ -15,25 +14,23 @@ pub(super) fn is_stall(engine: &Engine, violation: &Violation) -> bool {
     violation.invariant == liveness::NAME || engine.exercised().stalled_rule == Some(violation.rule)
 }
 
-/// The same run with more time to recover; `None` if waiting cannot clear this violation.
-pub(super) fn longer(engine: &Engine, input: &RunInput, violation: &Violation) -> Option<RunInput> {
+/// The case for a run with more time to recover; `None` if waiting cannot clear this violation.
+pub(super) fn longer(engine: &Engine, case: &Case, violation: &Violation) -> Option<Case> {
     let (has, rule) = (|feature| engine.system().profile.has(feature), diagnosis::split(violation.rule).0);
     // Random elections have no deadline. But the failover phase would end a partial partition, and with it a real stall.
     let is_outage = violation.invariant == availability::NAME
         && is_unmarked_stall(violation.invariant, rule)
         && (has(Feature::RaftRules) || has(Feature::PaxosRules))
         && !(has(Feature::Timeouts) || has(Feature::PartialPartitions));
-    let mut longer =
-        (input.ending.confirms_stall && (is_outage || is_stall(engine, violation))).then(|| input.clone())?;
-    longer.ending.waits_longer = true;
+    let mut longer = (is_outage || is_stall(engine, violation)).then(|| case.clone())?;
     if is_outage {
         // The failover phase begins within the outage, so the replicas that are away stay away.
-        let actions = &mut longer.plain.actions;
+        let actions = &mut longer.actions;
         let is_later =
             |it: &Action| matches!((it.what, it.when), (ActionKind::Branch { .. }, When::At(at)) if at > violation.at);
         actions.truncate(actions.iter().position(is_later).unwrap_or(usize::MAX));
         actions.push(Action { when: When::At(violation.at), what: ActionKind::Heal });
-        longer.ending.tests_failover = true;
+        longer.tests_failover = true;
         longer.checks.ignore([format!("{}: {rule}", violation.invariant)]);
     }
     Some(longer)
@@ -41,8 +38,7 @@ pub(super) fn longer(engine: &Engine, input: &RunInput, violation: &Violation) -
 
 /// The verdict on a case if its stall is confirmed by waiting, as in a search.
 pub fn patient_verdict(engine: Engine, known: Known, case: &Case) -> Verdict {
-    let mut input = RunInput::from(case);
-    input.ending.confirms_stall = true;
+    let options = RunOptions { confirms_stall: true, ..RunOptions::PLAIN };
     let origin = Origin::Run { seed: case.seed, scenario: case.scenario.clone() };
-    Executor::new(engine, known).run((input, origin)).outcome.outcome.verdict
+    Executor::new(engine, known).run(Job { case: case.clone(), options, origin }).outcome.verdict
 }

@@ -3,8 +3,9 @@
 use sim::observers::cut_off::CutOff;
 use sim::{Mark, Verdict};
 
-use crate::cases::cause::{Cause, Stepped};
+use crate::cases::cause::Cause;
 use crate::stored::known::{Entry, Known};
+use sim::Outcome;
 
 /// The result of a run that did not end its process.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -12,7 +13,12 @@ pub enum RunResult {
     /// It showed all its marks, was checked to its end, and broke no rule.
     Held,
     /// It broke no rule, but it missed these marks, or was cut off, or both.
-    Undecided { missing: Vec<Mark>, cut_off: Option<CutOff> },
+    Undecided {
+        /// The marks that it did not show.
+        missing: Vec<Mark>,
+        /// Why it was not checked to its end.
+        cut_off: Option<CutOff>,
+    },
     /// It ended at a cause that this entry excuses.
     Known(Cause, Entry),
     /// It ended at a cause that is not known.
@@ -20,7 +26,8 @@ pub enum RunResult {
 }
 
 impl RunResult {
-    pub fn of(outcome: &Stepped, cut_off: Option<&CutOff>, known: &Known) -> Self {
+    /// The result of a run with this outcome.
+    pub fn of(outcome: &Outcome, cut_off: Option<&CutOff>, known: &Known) -> Self {
         if let Some(cause) = Cause::of(outcome) {
             return match known.ends(outcome) {
                 Some(entry) => RunResult::Known(cause, entry.clone()),
@@ -34,6 +41,7 @@ impl RunResult {
         }
     }
 
+    /// The result of a run that has ended at this cause.
     pub fn of_cause(cause: Cause, known: &Known) -> Self {
         match known.find(&cause) {
             Some(entry) => RunResult::Known(cause, entry.clone()),

@@ -74,7 +74,7 @@ impl Slots {
 
 /// A run that failed.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct Failure {
+pub struct FailedRun {
     /// The index of the run in its scenario, from 0.
     pub iteration: u64,
     /// Its seed.
@@ -99,7 +99,7 @@ pub struct Tally {
     /// How many ended at each known cause. They count as none of the above.
     pub known: Counts,
     /// The first run that ended at each of these.
-    pub first_known: BTreeMap<String, (Cause, Failure)>,
+    pub first_known: BTreeMap<String, (Cause, FailedRun)>,
     /// The seeds of the runs that broke an invariant [after a known cause](crate::execute::past_known).
     pub behind_known: BTreeSet<u64>,
     /// How many runs reached the situation that the scenario tests, however they ended.
@@ -146,7 +146,7 @@ pub struct Tally {
     /// How often each invariant was checked, in the order of `sim::invariants::NAMES`.
     pub(crate) checks: Vec<u64>,
     /// The first few failures of each cause, in the order of their runs.
-    failures: Vec<(Cause, Failure)>,
+    failures: Vec<(Cause, FailedRun)>,
 }
 
 impl Tally {
@@ -164,7 +164,7 @@ impl Tally {
         let (at, event, replicas, expected) = Default::default();
         let violation = Violation { invariant, rule, at, event, replicas, expected, seen: String::new() };
         let mut tally = Tally { runs: 1, known: [(name.clone(), 1)].into(), ..Tally::default() };
-        tally.met_known(name, (cause, Failure { iteration, seed, violation, digest: 0 }));
+        tally.met_known(name, (cause, FailedRun { iteration, seed, violation, digest: 0 }));
         Some(tally)
     }
 
@@ -178,7 +178,7 @@ impl Tally {
             // An endless search would overflow these counts, and does not report them.
             self.service.merge(&run.outcome.service);
         }
-        let (is_slow, first_passed) = (run.input.ending.waits_longer, self.first_passed);
+        let (is_slow, first_passed) = (run.options.waits_longer, self.first_passed);
         self.add_result(number, seed, &run.outcome, &run.result);
         if is_slow {
             // Its file would replay as a stall.
@@ -193,7 +193,7 @@ impl Tally {
             counts::add_properties(&mut self.properties, std::slice::from_ref(met));
         }
         if let Some(scenario) = scenario.filter(|scenario| scenario.file.is_some()) {
-            self.fates.add(scenario, &run.input.plain, run.engine);
+            self.fates.add(scenario, &run.case, run.engine);
         }
         if run.result == RunResult::Held {
             self.unchecked.evidence.add(run.engine, is_slow);
@@ -212,7 +212,7 @@ impl Tally {
         if let Some(violation) = &outcome.beyond_the_promise {
             *self.beyond.entry(violation.invariant.to_string()).or_default() += 1;
         }
-        let failure = |violation| Failure { iteration, seed, violation: Violation::from(violation), digest };
+        let failure = |violation| FailedRun { iteration, seed, violation: Violation::from(violation), digest };
         match (result, &outcome.verdict) {
             (RunResult::Held, _) => {
                 self.passed += 1;
@@ -246,7 +246,7 @@ impl Tally {
         self.checks.iter_mut().zip(checks).for_each(|(sum, more)| *sum += more);
     }
 
-    fn met_failure(&mut self, cause: &Cause, failure: Failure) {
+    fn met_failure(&mut self, cause: &Cause, failure: FailedRun) {
         let place = self.failures.partition_point(|(_, other)| other.iteration <= failure.iteration);
         self.failures.insert(place, (cause.clone(), failure));
         let mut same = (0..self.failures.len()).filter(|place| self.failures[*place].0 == *cause);
@@ -265,7 +265,7 @@ impl Tally {
         }
     }
 
-    fn met_known(&mut self, name: String, run: (Cause, Failure)) {
+    fn met_known(&mut self, name: String, run: (Cause, FailedRun)) {
         if self.first_known.get(&name).is_none_or(|first| run.1.iteration < first.1.iteration) {
             self.first_known.insert(name, run);
         }
@@ -312,12 +312,12 @@ impl Tally {
     }
 
     /// The kept failures, in order of their runs.
-    pub fn failures(&self) -> Vec<&Failure> {
+    pub fn failures(&self) -> Vec<&FailedRun> {
         self.failures_with_causes().into_iter().map(|(_, failure)| failure).collect()
     }
 
     /// The same, each with its cause.
-    pub fn failures_with_causes(&self) -> Vec<(&Cause, &Failure)> {
+    pub fn failures_with_causes(&self) -> Vec<(&Cause, &FailedRun)> {
         self.failures.iter().map(|(cause, failure)| (cause, failure)).collect()
     }
 }
@@ -378,6 +378,7 @@ mod tests {
             service: Service::default(),
             actions_done: 1,
             actions_skipped: 0,
+            step: None,
             ignored: Vec::new(),
             beyond_the_promise: None,
         }
@@ -388,7 +389,7 @@ mod tests {
         let mut whole = Tally::default();
         let mut parts = vec![Tally::default(), Tally::default(), Tally::default()];
         for iteration in 0..60 {
-            let outcome = Stepped { outcome: outcome(iteration), step: None };
+            let outcome = outcome(iteration);
             let result = RunResult::of(&outcome, None, &crate::stored::known::Known::default());
             whole.add_result(iteration, iteration, &outcome, &result);
             parts[(iteration * iteration % 3) as usize].add_result(iteration, iteration, &outcome, &result);

@@ -12,21 +12,21 @@ use serde::{Deserialize, Serialize};
 use sim::invariants::process::no_panic;
 use sim::observers::coverage::Moment;
 use sim::observers::trace::Trace;
-use sim::{Branch, Case, Observation, Onward, ReplicaId, Time};
+use sim::{Branch, Case, Observation, Onward, ReplicaId, RunOptions, Time};
 
 use crate::base::error::Error;
 use crate::base::format;
 use crate::cases::cause::Cause;
 use crate::cases::played::starts_of_rounds;
 use crate::cases::violation::Violation;
-use crate::execute::executor::{Executor, Run};
+use crate::execute::executor::{Executor, Job, Run};
 use crate::execute::idle::Fate;
 use crate::execute::result::RunResult;
 use crate::execute::tally::Tally;
 use crate::process::subprocess::Limits;
 use crate::process::worker::{self, Died, Worker};
 use crate::stored::kmb::provenance::Identity;
-use crate::stored::kmb::{Kmb, KmbFile, Origin};
+use crate::stored::kmb::{Failure, Origin};
 use crate::stored::known::Known;
 use crate::systems::Engine;
 
@@ -38,7 +38,7 @@ pub(crate) const PLAIN: u8 = 0;
 pub(crate) const COVERAGE: u8 = 1;
 const PLANLESS: u8 = 2;
 const RESEEDED: u8 = 3;
-/// Also return its tally. The case's marks count only there. Earlier releases lack this.
+/// Also return its tally. The case's marks count only there.
 pub(crate) const COUNTED: u8 = 4;
 /// Return only its course, if the build says that it can.
 pub(crate) const TRACED: u8 = 5;
@@ -89,7 +89,8 @@ pub struct Judged {
 impl Judged {
     /// Runs a case, or a branch of it, in this process. The coverage is left out.
     pub(crate) fn of(executor: &mut Executor, case: &Case, branch: Option<Branch>) -> Self {
-        Judged::of_run(&executor.run_once((case.into(), no_origin(case)), branch))
+        let options = RunOptions { branch, ..RunOptions::PLAIN };
+        Judged::of_run(&executor.run_once(Job { case: case.clone(), options, origin: no_origin(case) }))
     }
 
     fn of_run(run: &Run<'_>) -> Self {
@@ -109,11 +110,10 @@ impl Judged {
     }
 
     /// The failure file of the case whose run this was.
-    pub fn kmb(&self, case: Case, system_version: &str, origin: Origin) -> KmbFile {
+    pub fn kmb(&self, case: Case, system_version: &str, origin: Origin) -> Failure {
         let step = if let Ended::Violated(cause) = &self.ended { cause.step.clone() } else { None };
         let digest = (!matches!(self.ended, Ended::Died(_))).then_some(self.digest);
-        let kmb = Kmb { expected: self.violation.clone(), digest, ..Kmb::new(case, system_version, origin, None) };
-        KmbFile::of_this_revision(kmb, step)
+        Failure { expected: self.violation.clone(), digest, step, ..Failure::new(case, system_version, origin, None) }
     }
 }
 
@@ -121,7 +121,7 @@ fn no_origin(case: &Case) -> Origin {
     Origin::Run { seed: case.seed, scenario: String::new() }
 }
 
-/// The content of a frame on the way out. The builds of earlier releases send the first part alone.
+/// The content of a frame on the way out.
 #[derive(Default, Serialize, Deserialize)]
 pub(crate) struct Answer {
     #[serde(flatten)]
@@ -132,12 +132,6 @@ pub(crate) struct Answer {
     pub counted: Option<(Tally, Vec<Fate>)>,
     /// The cluster that has run it, in the first answer of a process.
     pub cluster: Option<Identity>,
-    /// Whether the build knows the failover phase.
-    #[serde(default)]
-    pub has_failover: bool,
-    /// Whether it can read rounds, and the faults of quiet clients.
-    #[serde(default)]
-    pub has_rounds: bool,
     /// For each observation before the heal phase: its time, its replica, and the digest so far. Empty unless it was
     /// asked for, and `None` from a build that cannot tell it.
     pub course: Option<Vec<(Time, Option<ReplicaId>, u32)>>,
@@ -202,8 +196,8 @@ impl Judge {
 
     /// `end` is what follows the case in its frame.
     pub(crate) fn hand_over(&mut self, case: &Case, end: &[u8]) -> Result<(), Error> {
-        let kmb = KmbFile::new(case.clone(), "", no_origin(case), None);
-        self.request = kmb.encode().map_err(|error| Error::usage(error.to_string()))?;
+        let kmb = Failure::new(case.clone(), "", no_origin(case), None);
+        self.request = kmb.encode_as_it_is().map_err(|error| Error::usage(error.to_string()))?;
         self.request.extend_from_slice(end);
         self.worker.send(&self.request)
     }
@@ -225,8 +219,14 @@ impl Judge {
             Ok(frame) => serde_json::from_slice(&frame).unwrap_or_else(|error| Err(error.to_string())),
             Err(ended) => Ok(Answer { judged: Judged { ended, ..Judged::default() }, ..Answer::default() }),
         };
-        let program = &self.worker.program;
-        answer.map_err(|why| Error::usage(format!("{}: {}", format::path(program), format::printable(&why))))
+        let program = format::path(&self.worker.program);
+        answer.map_err(|why| match format::printable(&why) {
+            why if why.starts_with(".kmb version") || why.starts_with("malformed") => Error::Undecided(format!(
+                "{program} is built with an earlier vopr, and cannot read the cases of this one; \
+                 merge the upgrade of vopr alone, and compare later changes with that"
+            )),
+            why => Error::usage(format!("{program}: {why}")),
+        })
     }
 }
 
@@ -242,7 +242,7 @@ pub fn serve() -> Result<u8, Error> {
 /// Runs the case in a frame. An engine without coverage and one with it are kept for the next case of the same system and bugs.
 fn judge(kept: &mut [Option<(Executor, Vec<String>)>; 2], frame: &[u8]) -> Result<Answer, Error> {
     let (bytes, kind, branch) = parts(frame).ok_or_else(|| Error::usage("a frame without a case"))?;
-    let Kmb { case, origin, .. } = Kmb::decode(bytes).map_err(|error| Error::usage(error.to_string()))?;
+    let Failure { case, origin, .. } = Failure::decode(bytes).map_err(|error| Error::usage(error.to_string()))?;
     let is_first = kept.iter().all(Option::is_none);
     let kept = &mut kept[usize::from(kind == COVERAGE)];
     let same = kept.take().filter(|(it, bugs)| it.engine.system().name == case.system && *bugs == case.bugs);
@@ -253,7 +253,7 @@ fn judge(kept: &mut [Option<(Executor, Vec<String>)>; 2], frame: &[u8]) -> Resul
         None => new(Engine::for_variants(Engine::for_case(&case)?.system())),
     });
     if kind == TRACED {
-        executor.engine.run(&case, true);
+        executor.engine.run(&case, RunOptions::RECORDED);
         let mut trace = Trace::default();
         let course =
             executor.engine.recorded().iter().take_while(|seen| seen.what != Observation::Healed).map(|seen| {
@@ -263,7 +263,7 @@ fn judge(kept: &mut [Option<(Executor, Vec<String>)>; 2], frame: &[u8]) -> Resul
         let course = Some(course.take(COURSE_MAX).collect());
         return Ok(Answer { course, rounds: starts_of_rounds(executor.engine.outcomes()), ..Answer::default() });
     }
-    let run = executor.run_once((case.into(), origin), branch);
+    let run = executor.run_once(Job { case, options: RunOptions { branch, ..RunOptions::PLAIN }, origin });
     let mut judged = Judged::of_run(&run);
     // A system that spins, or does what is not simulated, has not passed. Numbers would make each such run another failure.
     if let Some(cut_off) = run.result.failing_cut_off() {
@@ -276,17 +276,15 @@ fn judge(kept: &mut [Option<(Executor, Vec<String>)>; 2], frame: &[u8]) -> Resul
         judged.is_clean = run.holds_without_marks() && run.outcome.beyond_the_promise.is_none();
         let mut tally = Tally::default();
         tally.add_run(0, &run, None);
-        (tally, Fate::of_actions(&run.input.plain, run.engine))
+        (tally, Fate::of_actions(&run.case, run.engine))
     });
-    let cluster = is_first.then(|| Identity::of(run.engine.system(), &run.input.to_case())).flatten();
+    let cluster = is_first.then(|| Identity::of(run.engine.system(), &run.case)).flatten();
     // A system without a log reports no commits.
     Ok(Answer {
         judged,
         committed: Some(run.outcome.committed.max(run.outcome.service.answered)),
         counted,
         cluster,
-        has_failover: true,
-        has_rounds: true,
         course: Some(Vec::new()),
         rounds: Vec::new(),
     })

@@ -1,21 +1,20 @@
 //! The faults that the failure in a file [needs](crate::execute::needed), found by runs in another process.
 
-use sim::Case;
 use sim::observers::outcomes::ActionOutcome;
+use sim::{Case, RunOptions};
 
 use crate::base::error::Error;
 use crate::cases::cause::Cause;
 use crate::cases::needs::Needs;
 use crate::execute::needed;
 use crate::execute::replay::is_fault;
-use crate::execute::replay::recheck::Recorded;
 use crate::process::judge::{Ended, Judge};
 use crate::process::subprocess::Limits;
-use crate::stored::kmb::KmbFile;
+use crate::stored::kmb::Failure;
 use crate::systems::{Engine, SystemEntry};
 
 /// The whole cause of a file, whose case has just ended at `cause` with this digest.
-pub fn cause_of_file(judge: &mut Judge, file: &KmbFile, cause: Cause, digest: u64) -> Result<Cause, Error> {
+pub fn cause_of_file(judge: &mut Judge, file: &Failure, cause: Cause, digest: u64) -> Result<Cause, Error> {
     let system = SystemEntry::find(&file.case.system)?;
     if !needed::applies(system, &cause) {
         return Ok(cause);
@@ -29,7 +28,7 @@ pub fn cause_of_file(judge: &mut Judge, file: &KmbFile, cause: Cause, digest: u6
 }
 
 /// The case of a file with only the faults that its failure needs. The others may lead to another bug with the same symptom.
-pub fn without_needless_faults(file: &KmbFile, limits: Limits) -> Result<Case, Error> {
+pub fn without_needless_faults(file: &Failure, limits: Limits) -> Result<Case, Error> {
     let Some((needs, cause)) = file.needs().zip(file.cause()) else { return Ok(file.case.clone()) };
     let mut cases = vec![needed::with_kills(&file.case, needs, &[Needs::POWER]), needed::reduced(&file.case, needs)];
     cases.dedup();
@@ -44,8 +43,8 @@ pub fn without_needless_faults(file: &KmbFile, limits: Limits) -> Result<Case, E
 
 /// Completes the cause of a minimized file, and returns its bytes. `is_minimal` says that it can spare no action.
 pub fn minimized_file(
-    small: &mut KmbFile,
-    before: &KmbFile,
+    small: &mut Failure,
+    before: &Failure,
     is_minimal: bool,
     limits: Limits,
 ) -> Result<Vec<u8>, Error> {
@@ -60,10 +59,10 @@ pub fn minimized_file(
     }
     let has_each_come = || {
         let mut engine = Engine::without_coverage(system);
-        engine.run(&small.case, false);
+        engine.run(&small.case, RunOptions::PLAIN);
         let mut fates = small.case.actions.iter().zip(engine.outcomes().actions());
         fates.all(|(action, fate)| !is_fault(action) || matches!(fate, ActionOutcome::Done { .. }))
     };
-    let needs_each_fault = small.expected.is_some() && (is_minimal || system.is_described()) && has_each_come();
-    Recorded::of_new(small, needs_each_fault).encode(small).map_err(|error| Error::Internal(error.to_string()))
+    small.is_minimized = small.expected.is_some() && (is_minimal || system.is_described()) && has_each_come();
+    small.encode().map_err(|error| Error::Internal(error.to_string()))
 }

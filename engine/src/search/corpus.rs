@@ -7,9 +7,8 @@
 use std::collections::BinaryHeap;
 use std::path::{Path, PathBuf};
 
+use sim::RunOptions;
 use sim::plan::codec::steps::join_input;
-use sim::world::input::encoding::without_draws;
-use sim::world::input::stored_steps;
 use sim::{Case, Plan, Verdict, plan::codec};
 
 use crate::base::error::Error;
@@ -17,7 +16,7 @@ use crate::base::files::{self, Existing};
 use crate::execute::tally::Slots;
 use crate::search::targets::Target;
 use crate::stored::by_system;
-use crate::stored::kmb::{FILE_BYTES_MAX, Kmb, Origin, read_bounded};
+use crate::stored::kmb::{FILE_BYTES_MAX, Failure, Origin, read_bounded};
 use crate::stored::packed::{self, Packed, is_packed};
 use crate::systems::Engine;
 
@@ -145,16 +144,16 @@ pub fn add(corpus: &Path, name: Option<&str>, bytes: &[u8]) -> std::io::Result<b
 }
 
 /// The input that decodes to exactly this case, or the reason why there is none.
-pub fn express(target: &Target, kmb: &Kmb) -> Result<Vec<u8>, String> {
+pub fn express(target: &Target, kmb: &Failure) -> Result<Vec<u8>, String> {
     let case = &kmb.case;
-    let means_it = |input: &[u8]| without_draws(&target.case(&case.bugs, input)) == without_draws(case);
+    let means_it = |input: &[u8]| target.case(&case.bugs, input).without_draws() == case.without_draws();
     if let Origin::Fuzz { input, .. } = &kmb.origin
         && means_it(input)
     {
         return Ok(input.clone());
     }
     let plans = plans(target, case)?;
-    let with_steps = |plan| join_input(codec::encode(plan), stored_steps(case).as_deref());
+    let with_steps = |plan| join_input(codec::encode(plan), case.steps.as_deref());
     if let Some(input) = plans.iter().map(with_steps).find(|input| means_it(input)) {
         return Ok(input);
     }
@@ -176,7 +175,7 @@ const SEEDS_TRIED: u32 = 200;
 
 /// An input close to the case that still breaks the same invariant with the bugs of the file, or the reason why there
 /// is none. The smallest is tried first: an input for the minimized actions, then the one that the fuzzer wrote.
-pub fn nearest(target: &Target, kmb: &Kmb) -> Result<Vec<u8>, String> {
+pub fn nearest(target: &Target, kmb: &Failure) -> Result<Vec<u8>, String> {
     let case = &kmb.case;
     let expected = kmb.expected.as_ref().ok_or("it expects no violation")?;
     let plans = |seed: u64| plans(target, &Case { seed, ..case.clone() });
@@ -193,7 +192,7 @@ pub fn nearest(target: &Target, kmb: &Kmb) -> Result<Vec<u8>, String> {
     }
     let mut engine = Engine::new(target.system);
     let breaks = |input: &Vec<u8>| {
-        let verdict = engine.run(&target.case(&case.bugs, input), false).verdict;
+        let verdict = engine.run(&target.case(&case.bugs, input), RunOptions::PLAIN).verdict;
         matches!(verdict, Verdict::Violated(violation) if violation.invariant == expected.invariant)
     };
     inputs.into_iter().find(breaks).ok_or(format!("no input near to it breaks {}", expected.invariant))
@@ -330,7 +329,7 @@ mod tests {
     fn a_case_converts_to_an_input_or_to_the_reason_why_not() {
         let system = &crate::systems::SYSTEMS[0];
         let target = Target::find(system, "crash_recovery", None).unwrap();
-        let kmb = |case: Case| Kmb::new(case, "1", Origin::Run { seed: 1, scenario: "x".into() }, None);
+        let kmb = |case: Case| Failure::new(case, "1", Origin::Run { seed: 1, scenario: "x".into() }, None);
         let action = codec::decode_action(&[7; 16]);
         for bare in [true, false] {
             let plan = Plan { scenario: 1, bare, seed: 5, liar: 0, actions: vec![action] };

@@ -8,6 +8,7 @@ use crate::base::error::Error;
 use crate::base::format;
 use crate::base::terminal::Progress;
 use crate::cases::cause::Cause;
+use crate::execute::executor::Job;
 use crate::execute::tally::Tally;
 use crate::process::subprocess::Limits;
 use crate::search::batches::child::Settings;
@@ -15,7 +16,7 @@ use crate::search::batches::{Fatal, Source, Workers};
 use crate::search::corpus::{Input, Weighed};
 use crate::search::order::Order;
 use crate::search::targets::Target;
-use crate::stored::kmb::KmbFile;
+use crate::stored::kmb::Failure;
 use crate::stored::known::Known;
 
 /// What the inputs of a corpus have shown.
@@ -60,9 +61,9 @@ impl CorpusRuns {
             runs.weighed[*first].kept = true;
         }
         for (reason, example) in runs.tally.unchecked.cut_off() {
-            let (case, origin) = target.decoded(bugs, bytes[example.seed as usize]);
-            let mut file = KmbFile::new(case.into(), target.system.version, origin, None);
-            file.kmb.digest = Some(example.digest);
+            let Job { case, origin, .. } = target.decoded(bugs, bytes[example.seed as usize]);
+            let mut file = Failure::new(case, target.system.version, origin, None);
+            file.digest = Some(example.digest);
             // The report names the file only if it is there.
             let _ = reason.save(&file, data);
         }

@@ -3,13 +3,13 @@
 use std::time::Duration;
 
 use scenarios::Scenario;
-use scenarios::ending::ending_of;
 use serde::{Deserialize, Serialize};
 use sim::Case;
-use sim::world::input::RunInput;
+use sim::invariants::check_filter::CheckFilter;
 
 use crate::cases::fault_classes::{FaultClass, restrict};
 use crate::cases::seeds;
+use crate::execute::executor::Job;
 use crate::execute::tally::Tally;
 use crate::stored::kmb::Origin;
 use crate::systems::SystemEntry;
@@ -64,27 +64,23 @@ impl Exploration {
 
     /// Generates the case of a seed.
     pub fn case(&self, scenario: &Scenario, seed: u64) -> Case {
-        self.input(scenario, seed).into()
+        self.job(scenario, seed).case
     }
 
-    fn input(&self, scenario: &Scenario, seed: u64) -> RunInput {
+    fn job(&self, scenario: &Scenario, seed: u64) -> Job {
         let mut case = scenario.random_case(self.system.name, &self.bugs, seed);
         if let Some(classes) = &self.faults {
             restrict(&mut case, classes);
         }
-        case.ignored.clone_from(&self.ignored);
-        let mut ending = ending_of(scenario, &case);
+        case.checks = CheckFilter::of(&self.ignored);
+        let mut job = Job::drawn(scenario, case, Origin::Run { seed, scenario: scenario.name.to_string() });
         // The phase crashes nodes and cuts links, whichever classes were asked for.
-        ending.tests_failover &= self.faults.is_none();
-        let symptoms = crate::systems::described::symptoms(scenario, &case);
-        let mut input = RunInput { ending, ..case.into() };
-        input.servers.symptoms = symptoms;
-        input
+        job.case.tests_failover &= self.faults.is_none();
+        job
     }
 
     /// The case of the run with this number.
-    pub(crate) fn numbered(&self, scenario: &Scenario, number: u64) -> (RunInput, Origin) {
-        let seed = seeds::of_iteration(self.seed, scenario.name, number);
-        (self.input(scenario, seed), Origin::Run { seed, scenario: scenario.name.to_string() })
+    pub(crate) fn numbered(&self, scenario: &Scenario, number: u64) -> Job {
+        self.job(scenario, seeds::of_iteration(self.seed, scenario.name, number))
     }
 }

@@ -8,13 +8,14 @@ use scenarios::Scenario;
 use scenarios::described::Description;
 
 use crate::base::error::Error;
+use crate::execute::executor::Job;
 use crate::execute::tally::Tally;
 use crate::search::batches::child::Settings;
 use crate::search::batches::{Fatal, Source, Workers};
 use crate::search::explore::{Exploration, Explored};
 use crate::search::order::Order;
 use crate::search::tolerance::Tolerance;
-use crate::stored::kmb::Kmb;
+use crate::stored::kmb::Failure;
 
 /// A setting of a scenario file is named if it changes none of so many runs.
 const SETTINGS_RUNS: u64 = 10;
@@ -25,7 +26,7 @@ pub struct Death {
     /// How it died, for instance `signal: 6 (SIGABRT)`.
     pub how: String,
     /// The case that is deadly; `None` if none of the runs that were under way died when it was repeated.
-    pub kmb: Option<Box<Kmb>>,
+    pub kmb: Option<Box<Failure>>,
     /// How many runs had ended.
     pub runs: u64,
     /// For how long the process had run.
@@ -85,6 +86,6 @@ pub fn explore_runs(
     }
     let Some(Fatal { number, how }) = fatal else { return Ok(Ok(Explored { tally, elapsed })) };
     let deadly = number.map(|number| exploration.numbered(scenario, number));
-    let kmb = deadly.map(|(case, origin)| Box::new(Kmb::new(case.into(), system.version, origin, None)));
+    let kmb = deadly.map(|Job { case, origin, .. }| Box::new(Failure::new(case, system.version, origin, None)));
     Ok(Err(Death { how, kmb, runs: number.map_or(tally.runs, |number| number - numbers.start), elapsed }))
 }

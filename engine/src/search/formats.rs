@@ -13,7 +13,7 @@ use vsr::state::membership::Membership;
 use vsr::state::sessions::Sessions;
 use vsr::storage::layout::{SUPERBLOCK_BYTES, SUPERBLOCK_WORDS, Superblock};
 
-use crate::stored::kmb::{KmbError, KmbFile};
+use crate::stored::kmb::{Failure, KmbError};
 use crate::stored::packed::{self, Packed};
 
 /// Reads an input, and panics if a check fails.
@@ -45,9 +45,9 @@ pub fn reader(target: &str) -> Option<Reader> {
 /// If one of these conditions does not hold.
 #[inline]
 pub fn read_kmb(input: &[u8]) {
-    if let Ok(kmb) = KmbFile::decode(input) {
-        let again = kmb.encode().and_then(|bytes| KmbFile::decode(&bytes));
-        assert_eq!(again.as_ref(), Ok::<&KmbFile, &KmbError>(&kmb), "what was read can be written and read again");
+    if let Ok(kmb) = Failure::decode(input) {
+        let again = kmb.encode().and_then(|bytes| Failure::decode(&bytes));
+        assert_eq!(again.as_ref(), Ok::<&Failure, &KmbError>(&kmb), "what was read can be written and read again");
     }
 }
 

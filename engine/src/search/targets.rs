@@ -2,18 +2,18 @@
 
 use std::path::Path;
 
-use scenarios::ending::ending_of;
 use scenarios::{
     Choice, FileError, FuzzTarget, PHASE_MAX, Release, Scenario, ScenarioFile, ScenarioType, TARGETS, swarm,
 };
+use sim::invariants::check_filter::CheckFilter;
 use sim::observers::coverage::{Goal, WAYPOINTS};
 use sim::plan::codec::steps::{join_input, split_input};
-use sim::world::input::RunInput;
 use sim::{Case, Plan, plan::codec};
 
 use crate::base::error::{Error, suggestion};
 use crate::base::{files, format, system_file};
 use crate::cases::limits;
+use crate::execute::executor::Job;
 use crate::search::formats;
 use crate::stored::kmb::Origin;
 use crate::systems::{SYSTEMS, SystemEntry, described};
@@ -219,19 +219,16 @@ impl Target {
 
     /// Decodes an input to a case.
     pub fn case(&self, bugs: &[String], input: &[u8]) -> Case {
-        self.decoded(bugs, input).0.into()
+        self.decoded(bugs, input).case
     }
 
     /// The same as the executor takes it, with its origin.
-    pub(crate) fn decoded(&self, bugs: &[String], input: &[u8]) -> (RunInput, Origin) {
+    pub(crate) fn decoded(&self, bugs: &[String], input: &[u8]) -> Job {
         let plan = codec::decode(input);
         let scenario = self.choice.pick(plan.scenario);
         let case = scenario.planned_case(self.system.name, bugs, &plan);
-        let (steps, ending) = (split_input(input).1, ending_of(scenario, &case));
-        let symptoms = crate::systems::described::symptoms(scenario, &case);
-        let mut decoded = RunInput { steps, ending, ..Case { ignored: self.ignored.clone(), ..case }.into() };
-        decoded.servers.symptoms = symptoms;
-        (decoded, Origin::Fuzz { target: self.name.clone(), input: input.to_vec() })
+        let case = Case { steps: split_input(input).1, checks: CheckFilter::of(&self.ignored), ..case };
+        Job::drawn(scenario, case, Origin::Fuzz { target: self.name.clone(), input: input.to_vec() })
     }
 
     /// Its only scenario, if that was read from a file.
@@ -254,7 +251,7 @@ impl Target {
         let today = self.choice.pick(plan.scenario);
         let scenario = release.scenario(today);
         let scenario = scenario.ok_or_else(|| Error::usage(format!("{name} had no scenario {}", today.name)))?;
-        Ok(Case { ignored: self.ignored.clone(), ..scenario.planned_case(system, bugs, &plan) })
+        Ok(Case { checks: CheckFilter::of(&self.ignored), ..scenario.planned_case(system, bugs, &plan) })
     }
 
     /// An input that has the actions that this one had in an earlier release, with their times in the units of an input. Also

@@ -10,8 +10,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::base::files::Existing;
 use crate::base::{files, system_file};
-use crate::stored::kmb::provenance::Provenance;
-use crate::stored::kmb::{KmbFile, read_stored};
+use crate::stored::kmb::Failure;
+use crate::stored::kmb::cluster_id::ClusterId;
 
 /// Names the first system.
 pub(crate) const FIRST: &str = "system.json";
@@ -24,21 +24,11 @@ pub struct Owner {
     pub system: String,
     /// Its cluster file, absolute or from the parent of the data directory. Earlier releases did not record it.
     pub cluster: Option<String>,
-    /// A failure file has an absolute path even for a cluster of the project, which may have been copied since.
-    #[serde(skip)]
-    is_of_file: bool,
 }
 
 impl Owner {
     pub(crate) fn new(system: String, cluster: Option<String>) -> Owner {
-        Owner { system, cluster, is_of_file: false }
-    }
-
-    /// That of a failure file, if it is a regular file that can be read.
-    pub fn of_failure(file: &Path) -> Option<Owner> {
-        let (kmb, notes) = KmbFile::decode_with_notes(&read_stored(file).ok()?).ok()?;
-        let cluster = Provenance::in_notes(&notes).ok()?.map(|it| format!("{}/{}", it.folder, it.file));
-        Some(Owner { system: kmb.kmb.case.system, cluster, is_of_file: true })
+        Owner { system, cluster }
     }
 
     /// The system that this process tests.
@@ -55,13 +45,8 @@ impl Owner {
             return false;
         }
         let Some((recorded, own)) = self.cluster.as_ref().zip(system_file::named()) else { return true };
-        let (root, own) = (parent(directory), whole(&own));
-        let other = root.join(recorded);
-        let has_moved = match own.strip_prefix(&root) {
-            Ok(tail) if self.is_of_file && !other.starts_with(&root) => other.ends_with(tail),
-            _ => !other.exists() && other.file_name() == own.file_name(),
-        };
-        other == own || has_moved
+        let (other, own) = (parent(directory).join(recorded), whole(&own));
+        other == own || !other.exists() && other.file_name() == own.file_name()
     }
 
     /// The first system of a directory. Earlier releases have left the tables of their last campaign.
@@ -71,7 +56,10 @@ impl Owner {
             let last = last_in(LOG)?;
             let paths = directory.read_dir().ok()?.filter_map(|entry| Some(entry.ok()?.path()));
             let newest = paths.filter(|path| path.extension().is_some_and(|it| it == "kmb")).max();
-            newest.and_then(|file| Owner::of_failure(&file)).filter(|it| it.system == last.system).or(Some(last))
+            let found =
+                newest.and_then(|file| Failure::read_stored(&file).ok()).filter(|it| it.case.system == last.system);
+            let cluster = found.and_then(|it| it.cluster).map(|it| it.id.file);
+            Some(Owner { cluster: cluster.or(last.cluster), ..last })
         })
     }
 }
@@ -84,9 +72,16 @@ fn parent(directory: &Path) -> PathBuf {
     whole(directory).with_file_name("")
 }
 
-/// Whether a failure file in a data directory is of another system than the tested one.
-pub(crate) fn is_foreign(file: &Path, directory: &Path) -> bool {
-    Owner::of_failure(file).is_some_and(|owner| !owner.is_tested(directory))
+/// Whether a failure file is of another system than the tested one.
+pub(crate) fn is_foreign(file: &Path) -> bool {
+    Failure::read_stored(file).is_ok_and(|failure| !is_of_tested(&failure))
+}
+
+/// Whether a failure is of the system that this process tests, as far as both say.
+pub(crate) fn is_of_tested(failure: &Failure) -> bool {
+    let clusters = failure.cluster.as_ref().zip(ClusterId::named());
+    system_file::tested().is_none_or(|system| system == failure.case.system)
+        && clusters.is_none_or(|(found_on, own)| found_on.id.is(&own))
 }
 
 /// Whether a data directory says which system its own corpora are for.

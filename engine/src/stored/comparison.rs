@@ -2,8 +2,8 @@
 
 use sim::Verdict;
 
-use crate::cases::cause::Stepped;
-use crate::stored::kmb::KmbFile;
+use crate::stored::kmb::Failure;
+use sim::Outcome;
 
 /// What a second run showed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -24,7 +24,7 @@ pub enum Comparison {
 
 impl Comparison {
     /// Compares.
-    pub fn of_file(kmb: &KmbFile, outcome: &Stepped) -> Self {
+    pub fn of_file(kmb: &Failure, outcome: &Outcome) -> Self {
         match (&kmb.expected, &outcome.verdict) {
             (None, Verdict::Violated(_)) => Comparison::New,
             (None, _) => Comparison::StillNone,

@@ -1,14 +1,14 @@
 //! A case in words: its actions, and the command that it came from.
 
 use scenarios::Scenario;
+use sim::config::servers::ServerSettings;
 use sim::observers::outcomes::ActionOutcome;
-use sim::world::input::{steps_of, stored_steps};
 use sim::{Case, Feature};
 
 use crate::base::clock::Clock;
 use crate::base::format;
-use crate::cases::revision;
-use crate::stored::kmb::{Kmb, Origin};
+use crate::migrate::revision;
+use crate::stored::kmb::{Failure, Origin};
 use crate::systems::{Engine, SystemEntry, system_option};
 
 /// The actions as the run understands them; where it was run, with what became of those that were not carried out.
@@ -16,6 +16,7 @@ pub fn actions(case: &Case, engine: Option<&Engine>) -> Vec<String> {
     actions_on(engine.map(Clock::of_run).unwrap_or_default(), case, engine)
 }
 
+/// The same, with times on this clock.
 pub fn actions_on(clock: Clock, case: &Case, engine: Option<&Engine>) -> Vec<String> {
     let outcomes = engine.map_or(&[][..], |engine| engine.outcomes().actions());
     let in_words = |(index, action): (usize, &sim::Action)| {
@@ -38,7 +39,7 @@ pub fn withdrawn(case: &Case) -> String {
 }
 
 /// Where the case came from: the command that runs it again, or the fuzz target.
-pub fn origin(kmb: &Kmb) -> String {
+pub fn origin(kmb: &Failure) -> String {
     match &kmb.origin {
         Origin::Run { seed, scenario } => {
             let Some(built_in) = Scenario::find(scenario) else {
@@ -47,13 +48,17 @@ pub fn origin(kmb: &Kmb) -> String {
             // `--faults` and the minimizer leave actions out, and an earlier release may have drawn others.
             let drawn = SystemEntry::find(&kmb.case.system)
                 .map(|system| system.scenario(built_in).random_case(system.name, &kmb.case.bugs, *seed));
-            let has_its_steps = |drawn: &Case| stored_steps(&kmb.case).is_none_or(|steps| steps == steps_of(drawn));
-            if !drawn.is_ok_and(|it| has_its_steps(&it) && Case { ignored: kmb.case.ignored.clone(), ..it } == kmb.case)
-            {
+            let is_drawn = |drawn: Case| {
+                let Case { steps, checks, servers, .. } = kmb.case.without_draws();
+                let has_its_steps = steps.as_ref().is_none_or(|steps| *steps == drawn.given_steps());
+                let servers = ServerSettings { only_kills: servers.only_kills, ..drawn.servers };
+                has_its_steps && Case { steps, checks, servers, ..drawn } == kmb.case.without_draws()
+            };
+            if !drawn.is_ok_and(is_drawn) {
                 return format!("derived from seed {seed} of scenario {scenario}");
             }
             let (system, bugs) = (system_option(&kmb.case.system), format::bug_options(&kmb.case.bugs));
-            let ignored = format::ignore_options(&kmb.case.ignored);
+            let ignored = format::ignore_options(&kmb.case.checks);
             format!(
                 "{} run --scenario {scenario} --seed {seed} --iterations 1{system}{bugs}{ignored}",
                 format::program()

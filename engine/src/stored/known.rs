@@ -20,13 +20,14 @@ use crate::base::files::Existing;
 use crate::base::project::BUILT_IN;
 use crate::base::terminal::tell;
 use crate::base::{files, format, text};
-use crate::cases::cause::{Cause, Stepped};
+use crate::cases::cause::Cause;
+use crate::cases::crash;
 use crate::cases::needs::Needs;
-use crate::cases::{crash, endings};
+use crate::migrate::causes;
 use crate::stored::built_in;
 use crate::stored::by_system::system_folder;
 use crate::stored::ignored::{self, line_of, today};
-use crate::stored::kmb::KmbFile;
+use crate::stored::kmb::Failure;
 use crate::stored::named::{self, Named};
 use crate::stored::remedy::Remedy;
 use crate::stored::reworded;
@@ -120,7 +121,7 @@ impl Entry {
     }
 
     /// Writes that file, in the place of an earlier one.
-    pub fn save(&self, kmb: &KmbFile, directory: &Path) -> std::io::Result<PathBuf> {
+    pub fn save(&self, kmb: &Failure, directory: &Path) -> std::io::Result<PathBuf> {
         let (file, bytes) = (self.file(directory), kmb.encode().map_err(std::io::Error::other)?);
         std::fs::create_dir_all(system_folder(directory).join(FOLDER))?;
         files::write(&file, Existing::Own, &bytes).map(|()| file)
@@ -313,9 +314,9 @@ impl Known {
 
     /// The known cause at which a run ended, if it did. A run that broke a known rule beyond the promise went on broken, so
     /// what it ends at counts for that rule.
-    pub fn ends(&self, outcome: &Stepped) -> Option<&Entry> {
+    pub fn ends(&self, outcome: &Outcome) -> Option<&Entry> {
         let cause = Cause::of(outcome).filter(|cause| !is_unmarked_stall(&cause.invariant, &cause.rule))?;
-        let former = || self.find(&Cause::new(&cause.invariant, &endings::former_rule(outcome)?, None));
+        let former = || self.find(&Cause::new(&cause.invariant, &causes::former_rule(outcome)?, None));
         self.find(&cause)
             .or_else(former)
             .or_else(|| self.by_former_id(outcome))
@@ -325,13 +326,13 @@ impl Known {
     /// The entry with the id that a failed comparison had while its rule included the values.
     fn by_former_id(&self, outcome: &Outcome) -> Option<&Entry> {
         let Verdict::Violated(violation) = &outcome.verdict else { return None };
-        let former = Cause::new(violation.invariant, &endings::with_operands(violation)?, None);
+        let former = Cause::new(violation.invariant, &causes::with_operands(violation)?, None);
         let ids: Vec<_> = Needs::all().map(|needs| former.needing(needs).id()).chain([former.id()]).collect();
         self.entries.iter().find(|entry| ids.contains(&entry.rule))
     }
 
     /// Whether a run ended at a known cause, or went on broken after one. A search gains little from either.
-    pub fn is_met_by(&self, outcome: &Stepped) -> bool {
+    pub fn is_met_by(&self, outcome: &Outcome) -> bool {
         self.ends(outcome).or_else(|| self.beyond_the_promise(outcome)).is_some()
     }
 

@@ -16,7 +16,8 @@ use crate::base::terminal::{DOUBTFUL, styled, tell};
 use crate::base::{error, format};
 use crate::cases::cause::Cause;
 use crate::cases::needs::Needs;
-use crate::cases::{crash, endings, limits, revision};
+use crate::cases::{crash, limits};
+use crate::migrate::{causes, revision};
 use crate::systems::rules::Spelling;
 use crate::systems::{SystemEntry, Wording};
 
@@ -163,7 +164,7 @@ pub fn names(text: &str, cause: &Cause) -> bool {
 /// Earlier releases made the id of a cause from fewer of its parts.
 fn has_id(cause: &Cause, id: &str) -> bool {
     let shown = cause.without_needs();
-    let former = endings::without_function(&shown.rule).map(|rule| Cause { rule: rule.into(), ..shown.clone() });
+    let former = causes::without_function(&shown.rule).map(|rule| Cause { rule: rule.into(), ..shown.clone() });
     [cause, &shown, &shown.symptom()].into_iter().chain(&former).any(|it| it.id() == id)
 }
 

@@ -1,7 +1,7 @@
 //! The values of `--only`. A value that can match nothing would let every run pass, so it is an error.
 
+use sim::invariants::check_filter::ONLY;
 use sim::invariants::diagnosis;
-use sim::invariants::ignored::ONLY;
 
 use crate::base::error::Error;
 use crate::stored::ignored;

@@ -6,7 +6,7 @@ use sim::protocol::property::declared;
 use super::SystemEntry;
 use crate::base::error::suggestion;
 use crate::base::format;
-use crate::cases::revision;
+use crate::migrate::revision;
 
 /// The rules of the simulator's invariants, a line `invariant: rule` for each.
 const BUILT_IN: &str = include_str!("rules.txt");

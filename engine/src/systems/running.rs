@@ -16,8 +16,7 @@ use sim::observers::timing::Timing;
 use sim::observers::trace::Note;
 use sim::protocol::fault::Fault;
 use sim::protocol::property::Met;
-use sim::world::input::RunInput;
-use sim::{Action, ActionKind, Branch, Case, Observation, Outcome, Runner, Seen, Verdict};
+use sim::{Action, ActionKind, Case, Observation, Outcome, RunOptions, Runner, Seen, Verdict};
 
 #[cfg(vopr_edges)]
 use super::edges;
@@ -25,8 +24,8 @@ use super::lines::{RunLine, run_lines};
 use super::{Narrator, SystemEntry};
 use crate::base::error::Error;
 use crate::base::{checking, printed};
-use crate::cases::cause::Stepped;
-use crate::cases::{limits, revision};
+use crate::cases::limits;
+use crate::migrate::revision;
 
 /// How many runs of this process have ended.
 static ENDED: AtomicU64 = AtomicU64::new(0);
@@ -142,36 +141,20 @@ impl Engine {
         self.system
     }
 
-    /// Runs a case; with `record`, every observation is kept.
-    pub fn run(&mut self, case: &Case, record: bool) -> Outcome {
-        self.run_branch(case, None, record)
-    }
-
-    /// The same, with what it takes to know the [cause](crate::cases::cause::Cause) of a violation.
-    pub fn run_with_step(&mut self, case: &Case, record: bool) -> Stepped {
-        self.run_input(&case.into(), None, record)
-    }
-
-    /// Runs a case that becomes another run at some event; with `record`, every observation is kept.
-    pub fn run_branch(&mut self, case: &Case, branch: Option<Branch>, record: bool) -> Outcome {
-        self.run_input(&case.into(), branch, record).outcome
-    }
-
-    /// The same with the decoded case, and with the step of a violation.
-    pub(crate) fn run_input(&mut self, input: &RunInput, branch: Option<Branch>, record: bool) -> Stepped {
-        let case = &input.plain;
+    /// Runs a case.
+    pub fn run(&mut self, case: &Case, options: RunOptions) -> Outcome {
         debug_assert_eq!(case.system, self.system.name, "an engine runs the cases of its own system");
-        if record && printed::is_recorded() {
+        if options.record && printed::is_recorded() {
             self.runner.record_output(printed::take);
         }
         #[cfg(vopr_edges)]
         let _turn = edges::turn();
         // The time limit is for an ordinary run, and must not blame the system for the length that a plan has asked for.
-        let is_lengthy = input.ending.waits_longer || case.actions.iter().any(|action| action.what.is_lengthy());
+        let is_lengthy = options.waits_longer || case.actions.iter().any(|action| action.what.is_lengthy());
         if is_lengthy {
             checking::mark(true);
         }
-        let outcome = revision::run_with_old_names(input, |input| self.runner.run_input(input, branch, record));
+        let outcome = revision::run_with_old_names(case, |case| self.runner.run(case, options));
         if is_lengthy {
             checking::mark(false);
         }
@@ -185,7 +168,7 @@ impl Engine {
             done.filter(|(action, fate)| is_fault(action) && matches!(fate, ActionOutcome::Done { .. })).count() as u64;
         self.has_passed = !matches!(outcome.verdict, Verdict::Violated(_)) && self.cut_off().is_none();
         ENDED.fetch_add(1, Ordering::Relaxed);
-        Stepped { outcome, step: self.runner.trace().wrong_step() }
+        outcome
     }
 
     /// Whether the last run reached the situation that its scenario tests.
@@ -229,6 +212,7 @@ impl Engine {
         SiteTally::of(self.runner.trace())
     }
 
+    /// What the nodes did in the last run, if it was recorded.
     pub fn journal(&self) -> &[sim::observers::journal::JournalEntry] {
         sim::observers::journal::NodeStep::of(self.runner.trace())
     }

@@ -8,14 +8,14 @@ use std::collections::BTreeSet;
 
 use engine::analysis::check;
 use engine::analysis::export::{Tool, export};
-use engine::stored::kmb::{Kmb, Origin};
+use engine::stored::kmb::{Failure, Origin};
 use engine::systems::{self, SystemEntry};
 use node::{ASKED, Defect, Node, Onset, VARIANT, Variant};
 use scenarios::Scenario;
 use sim::base::time::{MILLISECOND, SECOND};
 use sim::history::{self, Clients, History, StateMachine, Turn, Witness, Workload};
 use sim::workloads::{Named, Set, named, names, set};
-use sim::{Action, ActionKind, Case, Config, System, Time, Verdict, When, World};
+use sim::{Action, ActionKind, Case, Config, RunOptions, System, Time, Verdict, When, World};
 
 const DEFECTS: [Defect; 6] = [
     Defect::Refuses,
@@ -86,7 +86,7 @@ fn operations<S: System>(clients: Option<Clients>) -> BTreeSet<String> {
     ASKED.take();
     let mut world = world::<S>();
     for (seed, restart) in (0..10).flat_map(|seed| [(seed, EARLY), (seed, LATE)]) {
-        assert_eq!(world.run(&case(seed, restart), false).verdict, Verdict::Passed, "seed {seed}");
+        assert_eq!(world.run(&case(seed, restart), RunOptions::PLAIN).verdict, Verdict::Passed, "seed {seed}");
     }
     ASKED.take().into_iter().collect()
 }
@@ -110,7 +110,7 @@ fn misjudged<S: System>(title: &str, clients: Option<Clients>) -> Vec<String> {
     for operation in operations::<S>(clients) {
         for (defect, onset) in DEFECTS.into_iter().flat_map(|defect| ONSETS.map(|onset| (defect, onset))) {
             sabotage(&operation, defect, onset);
-            let mut run = |seed, restart| world.run(&case(seed, restart), false).verdict;
+            let mut run = |seed, restart| world.run(&case(seed, restart), RunOptions::PLAIN).verdict;
             let fails = |verdict| matches!(verdict, Verdict::Violated(_));
             let is_right = if is_allowed(title, &operation, defect) {
                 run(1, EARLY) == Verdict::Passed
@@ -152,7 +152,9 @@ fn the_proof_names_the_operation() {
     ] {
         VARIANT.set(Variant { clients: Some(named(workload, None).unwrap().clients()), sabotage: None });
         sabotage(operation, defect, Onset::AfterRestart);
-        let Verdict::Violated(violation) = world::<Node>().run(&case(1, LATE), false).verdict else { panic!("{rule}") };
+        let Verdict::Violated(violation) = world::<Node>().run(&case(1, LATE), RunOptions::PLAIN).verdict else {
+            panic!("{rule}")
+        };
         assert_eq!((violation.invariant, violation.rule), ("liveness", rule));
         assert!(violation.seen.contains(operation), "{violation:?}");
     }
@@ -169,7 +171,7 @@ fn a_correct_node_passes_with_one_request_or_with_errors_for_refusals() {
         });
         let mut case = case(seed, LATE);
         (case.config.workload.clients, case.config.workload.requests) = (1, 1);
-        assert_eq!(world.run(&case, false).verdict, Verdict::Passed, "{}, seed {seed}", title(workload));
+        assert_eq!(world.run(&case, RunOptions::PLAIN).verdict, Verdict::Passed, "{}, seed {seed}", title(workload));
     }
 }
 
@@ -182,9 +184,13 @@ fn an_export_gets_the_verdict_of_its_run() {
         for operation in operations::<Node>(Some(workload.clients())) {
             for defect in [Defect::AnswersEmpty, Defect::DoesNothing, Defect::RepeatsEffect] {
                 sabotage(&operation, defect, Onset::AfterTen);
-                let outcome = world.run(&case(3, EARLY), false);
-                let kmb =
-                    Kmb::new(case(3, EARLY), "1", Origin::Run { seed: 3, scenario: "baseline".into() }, Some(&outcome));
+                let outcome = world.run(&case(3, EARLY), RunOptions::PLAIN);
+                let kmb = Failure::new(
+                    case(3, EARLY),
+                    "1",
+                    Origin::Run { seed: 3, scenario: "baseline".into() },
+                    Some(&outcome),
+                );
                 std::fs::write(&file, export(&kmb, Tool::Elle).unwrap()).unwrap();
                 match (outcome.verdict, check::file(file.path(), workload.import()).unwrap().verdict) {
                     (Verdict::Passed, history::Verdict::Valid) => {}
@@ -237,9 +243,9 @@ fn each_operation_of_an_own_workload_has_to_succeed_after_the_faults() {
         let mut case = case(seed, LATE);
         (case.config.workload.clients, case.config.workload.requests) = (1, 20);
         VARIANT.set(Variant { clients: Some(Clients::of(Own(Set::strong()))), sabotage: None });
-        assert_eq!(world.run(&case, false).verdict, Verdict::Passed, "seed {seed}");
+        assert_eq!(world.run(&case, RunOptions::PLAIN).verdict, Verdict::Passed, "seed {seed}");
         sabotage("add", Defect::Refuses, Onset::AfterRestart);
-        let verdict = world.run(&case, false).verdict;
+        let verdict = world.run(&case, RunOptions::PLAIN).verdict;
         assert!(matches!(&verdict, Verdict::Violated(it) if it.seen.contains("`Add")), "seed {seed}: {verdict:?}");
     }
 }

@@ -83,7 +83,11 @@ struct ServersFile {
 
 impl ServersFile {
     fn or(self, unstated: ServerSettings) -> ServerSettings {
-        ServerSettings { paced: self.paced.unwrap_or(unstated.paced), kills: self.kills.unwrap_or(unstated.kills) }
+        ServerSettings {
+            paced: self.paced.unwrap_or(unstated.paced),
+            kills: self.kills.unwrap_or(unstated.kills),
+            ..unstated
+        }
     }
 }
 
@@ -222,7 +226,7 @@ impl Scenario {
             is_named: true,
             layout: None,
             roster: None,
-            servers: file.servers.or(neutral::unstated_settings(name)),
+            servers: file.servers.or(neutral::usual_settings(name)),
         };
         scenario.check_number_of_actions()?;
         scenario.compare_with_built_in(script, file.servers);
@@ -251,7 +255,7 @@ impl Scenario {
         let copy_of = script.filter(|it| is_same(&relabelled(it))).map(|it| it.name);
         if copy_of != Some(name) && Scenario::find(name).is_some_and(|known| !is_same(&known)) {
             self.name = String::leak(format!("{name}-from-file"));
-            self.servers = servers.or(ServerSettings::USUAL);
+            self.servers = servers.or(ServerSettings::default());
         }
         self.own.copy_of = copy_of;
     }

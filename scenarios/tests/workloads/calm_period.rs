@@ -5,8 +5,8 @@ use sim::base::time::{MILLISECOND, SECOND};
 use sim::history::{Clients, StateMachine, Value};
 use sim::workloads::named;
 use sim::{
-    Action, ActionKind, ClusterSpec, Env, Feature, IoId, IoResult, Profile, ReplicaId, Request, System, Target,
-    Verdict, When, World,
+    Action, ActionKind, ClusterSpec, Env, Feature, IoId, IoResult, Profile, ReplicaId, Request, RunOptions, System,
+    Target, Verdict, When, World,
 };
 
 /// A node of an eventual set. It shows an element of another node only after a sync, or never if it is not correct.
@@ -66,7 +66,7 @@ fn broken<S: System>(what: ActionKind) -> Option<&'static str> {
     (case.config.network.loss, case.config.heal_at) = (0, SECOND);
     case.actions = vec![Action { when: When::At(MILLISECOND), what }];
     let mut world = World::<S>::new();
-    match world.run(&case, false).verdict {
+    match world.run(&case, RunOptions::PLAIN).verdict {
         Verdict::Violated(violation) => Some(violation.invariant),
         _ if let Some(cut_off) = world.trace().cut_off() => Some(cut_off.kind.name()),
         Verdict::Vacuous(marks) => panic!("the run shows nothing: {marks:?}"),

@@ -6,7 +6,7 @@ use scenarios::Scenario;
 use sim::base::time::SECOND;
 use sim::history::{Clients, StateMachine, Value};
 use sim::workloads::named;
-use sim::{ClusterSpec, Env, Profile, ReplicaId, Request, System, Time, Verdict, World};
+use sim::{ClusterSpec, Env, Profile, ReplicaId, Request, RunOptions, System, Time, Verdict, World};
 
 /// The calm period is so long that every request after this time is a final read.
 const CALM: Time = 10 * SECOND;
@@ -80,7 +80,7 @@ fn broken(defect: Option<(ReplicaId, Defect)>) -> Option<&'static str> {
     let baseline = Scenario::all().find(|scenario| scenario.name == "baseline").unwrap();
     let mut case = baseline.of_system::<Node>().random_case(Node::NAME, &[], 1);
     (case.config.network.loss, case.config.heal_at, case.actions) = (0, SECOND, Vec::new());
-    match World::<Node>::new().run(&case, false).verdict {
+    match World::<Node>::new().run(&case, RunOptions::PLAIN).verdict {
         Verdict::Violated(violation) => Some(violation.invariant),
         Verdict::Vacuous(marks) => panic!("the run shows nothing: {marks:?}"),
         Verdict::Passed => None,

@@ -9,7 +9,7 @@ use central::{Central, Mode, TRIAL};
 use membership::Member;
 use scenarios::Scenario;
 use sim::workloads::named;
-use sim::{Case, System, Verdict, World};
+use sim::{Case, RunOptions, System, Verdict, World};
 
 const RUNS: usize = 1000;
 
@@ -23,7 +23,7 @@ fn runs<S: System>(bugs: &[&str]) -> impl Iterator<Item = (Case, Verdict)> {
     world.leave_out_coverage();
     (0..RUNS).map(move |run| {
         let case = scenarios[run % scenarios.len()].random_case(S::NAME, &bugs, run as u64);
-        let verdict = world.run(&case, false).verdict;
+        let verdict = world.run(&case, RunOptions::PLAIN).verdict;
         (case, verdict)
     })
 }
@@ -171,6 +171,11 @@ fn a_run_with_a_workload_repeats() {
     choose("list-append", Mode::Exact);
     let (mut one, mut other) = (World::<Central>::new(), World::<Central>::new());
     for (case, _) in runs::<Central>(&[]).take(40) {
-        assert_eq!(one.run(&case, false).digest, other.run(&case, true).digest, "{}", case.scenario);
+        assert_eq!(
+            one.run(&case, RunOptions::PLAIN).digest,
+            other.run(&case, RunOptions::RECORDED).digest,
+            "{}",
+            case.scenario
+        );
     }
 }

@@ -6,7 +6,6 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use scenarios::described::Inspection;
-use scenarios::neutral::server_settings;
 use sim::base::ids::REPLICAS_MAX;
 use sim::base::random::prf;
 use sim::base::time::MILLISECOND;
@@ -15,7 +14,6 @@ use sim::history::Clients;
 use sim::invariants::check_filter::CheckFilter;
 use sim::protocol::observation::{Fault, SkipReason};
 use sim::world::deployment::{Deployment, Period};
-use sim::world::input::RunInput;
 use sim::world::recovery::world_of_servers;
 use sim::{ActionKind, Case, Config, Property, ReplicaId, ReplicaSet, Request, System, Target, Time, World};
 
@@ -209,8 +207,8 @@ impl Site {
         Ok(ready)
     }
 
-    pub fn speed_of(&self, input: &RunInput) -> u8 {
-        pace::speed_of(self.cluster, input, &|size| self.set_up_for_timing(size))
+    pub fn speed_of(&self, case: &Case) -> u8 {
+        pace::speed_of(self.cluster, case, &|size| self.set_up_for_timing(size))
     }
 
     /// A cluster for the timing of a failover. The runs begin from a copy of it, so they need no set-up of their own.
@@ -227,9 +225,9 @@ impl Site {
         run.has_phases.then(|| rehearsal::of(self.cluster, true).ok()).flatten()
     }
 
-    fn plan_phases(&self, input: &RunInput, run: &mut Run) -> Result<(), String> {
-        let (cluster, case) = (self.cluster, &input.plain);
-        run.has_phases = input.servers.has_phases && !cluster.keys.has_clients() || cluster.keys.templates.is_some();
+    fn plan_phases(&self, case: &Case, run: &mut Run) -> Result<(), String> {
+        let cluster = self.cluster;
+        run.has_phases = case.servers.has_phases && !cluster.keys.has_clients() || cluster.keys.templates.is_some();
         self.shared.setup_end.set(None);
         if run.has_phases || cluster.keys.is_test {
             let rehearsal = rehearsal::of(cluster, run.has_phases)?;
@@ -316,23 +314,19 @@ impl Site {
 
 impl Deployment for Site {
     fn begin(&self, case: &Case, config: &mut Config) -> Clients {
-        self.begin_input(&case.into(), config)
-    }
-
-    fn begin_input(&self, input: &RunInput, config: &mut Config) -> Clients {
-        let (cluster, case, machines) = (self.cluster, &input.plain, config.cluster.replicas);
+        let (cluster, machines) = (self.cluster, config.cluster.replicas);
         let nodes = cluster.nodes_among(machines);
-        let (has_kills, only_kills) = (server_settings(input).kills, input.servers.only_kills);
-        let speed = Time::from(self.speed_of(input));
+        let (has_kills, only_kills) = (case.servers.kills, case.servers.only_kills);
+        let speed = Time::from(self.speed_of(case));
         let mut run = Run { seed: case.seed, machines, speed, has_kills, only_kills, ..Run::default() };
         run.nodes = nodes.clone().unwrap_or(1);
-        self.ready.replace(nodes.and(self.plan_phases(input, &mut run)).err().map(Err));
+        self.ready.replace(nodes.and(self.plan_phases(case, &mut run)).err().map(Err));
         let (nodes, test) = (run.nodes, run.test);
         (run.operator.insists, run.delay_max) = (self.is_trial, config.network.delay_max);
         run.operator.repetitions.clone_from(&self.rehearsed);
         run.order_first_holds(case, &self.shared);
-        run.filter.clone_from(&input.checks);
-        run.symptoms = input.servers.symptoms;
+        run.filter.clone_from(&case.checks);
+        run.symptoms = case.servers.symptoms;
         let (rehearsal, delay_max, heal_max) = (self.rehearsal(&run), run.delay_max, config.heal_max);
         // A test whose dry run has failed never starts.
         let test_duration_max = cluster.keys.is_test.then(|| test.map_or(0, |test| test.duration_max));

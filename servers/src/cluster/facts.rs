@@ -18,7 +18,7 @@ pub(super) fn of(cluster: &'static Cluster, case: &Case, broken: Option<(&str, &
         let _ = trial::try_out(cluster);
     }
     let (invariant, rule) = broken.unwrap_or_default();
-    let (named, speed) = (cluster.named_files(), broken.map_or(0, |_| Site::new(cluster).speed_of(&case.into())));
+    let (named, speed) = (cluster.named_files(), broken.map_or(0, |_| Site::new(cluster).speed_of(case)));
     let used = cluster.used();
     let mut facts =
         Facts { named, read: used.files.clone(), has_held: used.assertions.contains(rule), speed, ..Facts::default() };

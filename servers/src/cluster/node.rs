@@ -621,7 +621,7 @@ impl Node {
                 }
                 Effect::Unmasked(line) => unmasked = Some(line),
                 Effect::Line(id, stream, line) => {
-                    has_more |= self.printed(id, stream, line, unmasked.take(), events)?
+                    has_more |= self.printed(id, stream, line, unmasked.take(), events)?;
                 }
                 Effect::Ended(id, _) => has_more |= self.ended(id, events)?,
                 other => events.push(Event::Kernel(other)),

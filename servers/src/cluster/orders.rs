@@ -4,7 +4,7 @@ use sim::base::random::below;
 use sim::base::time::MILLISECOND;
 use sim::recovery::phase::RunPhase;
 use sim::world::recovery::moment;
-use sim::{ActionKind, Observation, unnamed_action};
+use sim::{ActionKind, Observation};
 
 use super::file::GRACE_MIN;
 use super::inspection;
@@ -70,7 +70,58 @@ impl Servers {
             | ActionKind::Restore { .. }
             | ActionKind::LoseQuorum { .. }
             | ActionKind::Readmit { .. }
-            | unnamed_action!() => unreachable!("`Site::act_by_name` leaves {order:?} to the operator or the world"),
+            | ::sim::ActionKind::Partition { .. }
+            | ::sim::ActionKind::Isolate { .. }
+            | ::sim::ActionKind::Cut { .. }
+            | ::sim::ActionKind::Clog { .. }
+            | ::sim::ActionKind::Loss { .. }
+            | ::sim::ActionKind::Delay { .. }
+            | ::sim::ActionKind::Duplicate { .. }
+            | ::sim::ActionKind::Reorder { .. }
+            | ::sim::ActionKind::Crash { .. }
+            | ::sim::ActionKind::PowerLoss { .. }
+            | ::sim::ActionKind::Pause { .. }
+            | ::sim::ActionKind::BitFlip { .. }
+            | ::sim::ActionKind::LostWrite { .. }
+            | ::sim::ActionKind::MisdirectedWrite { .. }
+            | ::sim::ActionKind::DiskError { .. }
+            | ::sim::ActionKind::DiskSlow { .. }
+            | ::sim::ActionKind::DiskFull { .. }
+            | ::sim::ActionKind::ClockStep { .. }
+            | ::sim::ActionKind::ClockDrift { .. }
+            | ::sim::ActionKind::ClockFreeze { .. }
+            | ::sim::ActionKind::Burst { .. }
+            | ::sim::ActionKind::ClientCrash { .. }
+            | ::sim::ActionKind::DuplicateRequest { .. }
+            | ::sim::ActionKind::Lie { .. }
+            | ::sim::ActionKind::NoNtp { .. }
+            | ::sim::ActionKind::WrongNtp { .. }
+            | ::sim::ActionKind::FlippedBits { .. }
+            | ::sim::ActionKind::TruncatedRecord { .. }
+            | ::sim::ActionKind::ShiftedRecord { .. }
+            | ::sim::ActionKind::StaleRead { .. }
+            | ::sim::ActionKind::Reconfigure { .. }
+            | ::sim::ActionKind::Garble { .. }
+            | ::sim::ActionKind::CrashMidway { .. }
+            | ::sim::ActionKind::Throttle { .. }
+            | ::sim::ActionKind::Twins { .. }
+            | ::sim::ActionKind::Transfer { .. }
+            | ::sim::ActionKind::Wipe { .. }
+            | ::sim::ActionKind::Starve { .. }
+            | ::sim::ActionKind::Branch { .. }
+            | ::sim::ActionKind::Heal
+            | ::sim::ActionKind::Link { .. }
+            | ::sim::ActionKind::Star { .. }
+            | ::sim::ActionKind::Bridge { .. }
+            | ::sim::ActionKind::Chain { .. }
+            | ::sim::ActionKind::Kill { .. }
+            | ::sim::ActionKind::Strand { .. }
+            | ::sim::ActionKind::Tune { .. }
+            | ::sim::ActionKind::Falsify { .. }
+            | ::sim::ActionKind::Amnesia
+            | ::sim::ActionKind::Weigh { .. } => {
+                unreachable!("`Site::act_by_name` leaves {order:?} to the operator or the world")
+            }
         };
         self.node.machine.exact_faults().waiting.push(exact);
     }

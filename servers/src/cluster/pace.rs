@@ -2,15 +2,14 @@
 //! that their faults outlast an election.
 
 use scenarios::FAILOVER;
-use scenarios::neutral::server_settings;
 use serde_json::Value;
-use sim::Time;
 use sim::base::time::SECOND;
-use sim::world::input::RunInput;
+use sim::{Case, Time};
 
 use super::file::{Cluster, Rehearsal};
 use super::rehearsal;
 use super::setup::Setup;
+use crate::process::Pinned;
 
 /// Sets up a cluster of so many nodes and machines.
 type SetUp<'a> = &'a dyn Fn((u8, u8)) -> Result<Setup, String>;
@@ -28,8 +27,8 @@ const FAULTS: Time = 3 * SECOND;
 const TEST_SPEED_MAX: Time = 8;
 
 /// How many times as fast as the time of a case the machines' clocks run.
-pub(super) fn speed_of(cluster: &'static Cluster, input: &RunInput, set_up: SetUp<'_>) -> u8 {
-    let measured = || server_settings(input).paced.then(|| speed(cluster, input.servers.has_phases, set_up));
+pub(super) fn speed_of(cluster: &'static Cluster, case: &Case, set_up: SetUp<'_>) -> u8 {
+    let measured = || case.servers.paced.then(|| speed(cluster, case.servers.has_phases, set_up));
     cluster.keys.speed.or_else(measured).unwrap_or(1)
 }
 
@@ -37,6 +36,7 @@ pub(super) fn speed_of(cluster: &'static Cluster, input: &RunInput, set_up: SetU
 pub(super) fn speed(cluster: &'static Cluster, has_phases: bool, set_up: SetUp<'_>) -> u8 {
     let has_phases = has_phases && !cluster.keys.has_clients();
     *cluster.rehearsals.speeds[usize::from(has_phases)].get_or_init(|| {
+        let _pinned = Pinned::anywhere();
         let mut longest = 0;
         let rehearsal = (has_phases || cluster.keys.is_test).then(|| rehearsal::of(cluster, has_phases).ok()).flatten();
         match rehearsal {
@@ -95,6 +95,7 @@ fn measure(cluster: &'static Cluster, set_up: SetUp<'_>, longest: &mut Time) -> 
 
 #[cfg(test)]
 mod tests {
+    use sim::RunOptions;
     use std::rc::Rc;
 
     use scenarios::ScenarioType;
@@ -114,7 +115,7 @@ mod tests {
         // Each set-up notes its leader there.
         assert_eq!(std::mem::take(&mut cluster.used().first_leaders).len(), 1);
         let scenario = ScenarioType::Baseline.create_scenario().of_system::<Servers>().in_layout(cluster.layout());
-        site.world::<Servers>().run(&scenario.random_case(Servers::NAME, &[], 0), false);
+        site.world::<Servers>().run(&scenario.random_case(Servers::NAME, &[], 0), RunOptions::PLAIN);
         assert_eq!(site.run().machines, 2);
         assert!(cluster.used().first_leaders.is_empty());
     }

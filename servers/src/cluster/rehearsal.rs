@@ -11,6 +11,7 @@ use super::file::{Cluster, DRY_RUNS, Habits, Rehearsal, SetupEnd, Work};
 use super::node::{Event, Purpose};
 use super::setup::{Answer, RETRY, Setup};
 use super::shared::Shared;
+use crate::process::Pinned;
 
 /// The longest time that a test may take without faults.
 const TEST_MAX: Time = 600 * SECOND;
@@ -45,6 +46,7 @@ fn set_up_servers(cluster: &'static Cluster, end: Option<SetupEnd>) -> Result<Se
 }
 
 fn rehearse(cluster: &'static Cluster, end: Option<SetupEnd>) -> Result<Rehearsal, String> {
+    let _pinned = Pinned::anywhere();
     let mut setup = set_up(cluster, end)?;
     let begin = setup.stage.now;
     let mut ended = begin;
@@ -242,6 +244,7 @@ pub(super) fn habits(cluster: &'static Cluster, until: Time) -> Habits {
 }
 
 fn watch(cluster: &'static Cluster, level: usize) -> Result<Habits, String> {
+    let _pinned = Pinned::anywhere();
     let end = (!cluster.keys.has_clients()).then(|| end_before_driver(cluster)).transpose()?;
     let mut setup = set_up_servers(cluster, end)?;
     if cluster.keys.driver.is_some() {

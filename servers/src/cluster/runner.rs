@@ -11,8 +11,7 @@ use sim::observers::coverage::{Goal, Moment};
 use sim::observers::outcomes::Outcomes;
 use sim::observers::trace::Trace;
 use sim::protocol::property::{Met, Properties};
-use sim::world::input::RunInput;
-use sim::{Branch, Case, Outcome, Runner, Verdict, World};
+use sim::{Case, Outcome, RunOptions, Runner, Verdict, World};
 
 use super::deployment::Site;
 use super::replica::Servers;
@@ -49,17 +48,14 @@ fn entry(property: &'static Property, reached: bool) -> Met {
 }
 
 impl Runner for ClusterRunner {
-    fn run(&mut self, case: &Case, branch: Option<Branch>, record: bool) -> Outcome {
-        self.run_input(&case.into(), branch, record)
-    }
-    fn run_input(&mut self, input: &RunInput, branch: Option<Branch>, record: bool) -> Outcome {
+    fn run(&mut self, case: &Case, options: RunOptions) -> Outcome {
         let _pinned = Pinned::anywhere();
         self.site.shared.survey.iter().for_each(|survey| survey.begin_run());
-        self.site.is_recorded.set(record);
-        let mut outcome = self.world.run_input(input, branch, record);
+        self.site.is_recorded.set(options.record);
+        let mut outcome = self.world.run(case, options);
         while let Some(name) = self.unrehearsed() {
             checking(|| trial::rehearse_command(self.site.cluster, name));
-            outcome = self.world.run_input(input, branch, record);
+            outcome = self.world.run(case, options);
         }
         if let Verdict::Violated(violation) = &mut outcome.verdict {
             let run = self.site.run();

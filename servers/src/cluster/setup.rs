@@ -19,6 +19,7 @@ use super::signals::Signal;
 use super::stage::Stage;
 use crate::kernel::{Effect, Ending};
 use crate::model::calls::CallNews;
+use crate::process::Pinned;
 
 /// The pause before a command or a request is tried again.
 pub(super) const RETRY: Time = 100 * MILLISECOND;
@@ -101,6 +102,7 @@ impl Setup {
     /// # Errors
     /// What went wrong, with the last lines of the process and a hint.
     pub fn run(shared: &Shared, nodes: u8, machines: u8, keeps_calls: bool) -> Result<Setup, String> {
+        let _pinned = Pinned::anywhere();
         let (cluster, stage) = (shared.cluster, Stage::new(shared, nodes, machines));
         let (leader, seen, kept, restarts, tickets, replies, client_trouble) = Default::default();
         let mut setup = Setup {

@@ -11,6 +11,8 @@ use scenarios::described::SETUP_AWAITS;
 use sim::Time;
 use sim::base::words::time;
 
+use crate::process::untrapped;
+
 pub(super) fn tell(news: &str) {
     let _ = writeln!(stderr(), "set-up: {news}");
 }
@@ -32,13 +34,14 @@ impl SetupProgress {
         let awaited = "the commands of `prepare` and the start of the nodes";
         let (shown, (running, end)) = (Arc::new(Mutex::new((0, awaited))), channel());
         let state = shown.clone();
-        // Without the thread, the set-up is only silent.
-        let _ = std::thread::Builder::new().spawn(move || {
+        let watch = move || {
             while end.recv_timeout(interval) == Err(RecvTimeoutError::Timeout) {
                 let (now, awaited) = *state.lock().unwrap_or_else(PoisonError::into_inner);
                 tell(&format!("at {} of simulated time, waiting for {awaited}", time(now)));
             }
-        });
+        };
+        // Without the thread, the set-up is only silent.
+        let _ = untrapped(|| std::thread::Builder::new().spawn(watch));
         publish(Some(awaited));
         SetupProgress { awaited, shown, _running: running }
     }

@@ -9,7 +9,7 @@ use sim::base::time::MILLISECOND;
 use sim::invariants::liveness;
 use sim::protocol::observation::Fault;
 use sim::world::calls::MISFIT;
-use sim::{Action, ActionKind, Case, ReplicaId, ReplicaSet, System, Target, Verdict, When};
+use sim::{Action, ActionKind, Case, ReplicaId, ReplicaSet, RunOptions, System, Target, Verdict, When};
 
 use super::deployment::Site;
 use super::file::{Cluster, Command};
@@ -19,6 +19,7 @@ use super::rehearsal;
 use super::replica::Servers;
 use super::setup::Setup;
 use super::shared::Shared;
+use crate::process::Pinned;
 
 /// Sets the cluster up, sends some requests, and carries out each administrative operation once.
 ///
@@ -26,6 +27,7 @@ use super::shared::Shared;
 /// What is wrong with the cluster file, its commands or its client. A server that has served and then breaks an invariant is
 /// left to the search.
 pub fn try_out(cluster: &'static Cluster) -> Result<(), String> {
+    let _pinned = Pinned::anywhere();
     let operations = operations(cluster);
     let has_held = try_actions(cluster, operations.concat())?;
     // A bug has ended that run, so it may not have come to the other commands, or to `healthy`.
@@ -62,7 +64,7 @@ pub(super) fn rehearse_command(cluster: &'static Cluster, name: &'static str) {
     let nodes = [0, 0].into_iter().chain(0..cluster.usual_nodes());
     site.rehearsed.extend(nodes.map(|id| step(own[0], id, Duty::Repetition)));
     let site = Rc::new(site);
-    site.world::<Servers>().run(&case, false);
+    site.world::<Servers>().run(&case, RunOptions::PLAIN);
     let operator = &site.run().operator;
     let is_done = operator.repetitions.is_empty() && operator.step().is_none() && !operator.has_given_up;
     cluster.rehearsals.repeatable().insert(name, is_done);
@@ -78,7 +80,7 @@ fn try_actions(cluster: &'static Cluster, actions: Vec<ActionKind>) -> Result<bo
     site.is_trial = true;
     let site = Rc::new(site);
     let mut world = site.world::<Servers>();
-    let Verdict::Violated(violation) = world.run(&case, false).verdict else {
+    let Verdict::Violated(violation) = world.run(&case, RunOptions::PLAIN).verdict else {
         return world.trace().cut_off().filter(|it| it.kind.fails()).map_or(Ok(true), |it| Err(it.to_string()));
     };
     let seen = violation.seen.split_once(" after the faults, ").map_or(&*violation.seen, |(_, rest)| rest);
@@ -127,7 +129,7 @@ fn operations(cluster: &Cluster) -> Vec<Vec<ActionKind>> {
     let upgraded = (0..nodes).find(|id| cluster.role(*id, nodes).upgrade.is_some()).unwrap_or(0);
     let custom = cluster.roster.operations(Target::Replica(ReplicaId(0))).into_iter().map(|named| match named {
         ActionKind::Upgrade { .. } => ActionKind::Upgrade { target: Target::Replica(ReplicaId(upgraded)) },
-        named => ActionKind::from(named),
+        named => named,
     });
     let members = [ReplicaSet::first(nodes - 1), all].map(|members| ActionKind::Reconfigure { members });
     let others = [vec![ActionKind::Transfer { target }], members.into(), vec![ActionKind::Wipe { target, down: 0 }]];
@@ -137,11 +139,12 @@ fn operations(cluster: &Cluster) -> Vec<Vec<ActionKind>> {
 
 /// The first system call at which two runs of a case differ, in words.
 pub fn difference(cluster: &'static Cluster, case: &Case) -> Option<String> {
+    let _pinned = Pinned::anywhere();
     let [one, other] = [(); 2].map(|()| {
         let mut site = Site::new(cluster);
         site.calls = Some(RefCell::default());
         let site = Rc::new(site);
-        site.world::<Servers>().run(case, false);
+        site.world::<Servers>().run(case, RunOptions::PLAIN);
         site.calls.as_ref().map(RefCell::take).unwrap_or_default()
     });
     let place = (0..one.len().max(other.len())).find(|place| one.get(*place) != other.get(*place))?;

@@ -11,6 +11,7 @@ mod program;
 #[allow(dead_code, reason = "some of it is for the loader")]
 mod protocol;
 mod raw;
+mod same_traps;
 mod sanitizer;
 mod space;
 mod traps;
@@ -40,6 +41,7 @@ pub(crate) use protocol::{
     BUSY_MILLISECONDS, Context, EXTENDED_BYTES, LOADER, SLOTS, TURN_CALLS, Turn, keeps_turn, python, register,
 };
 use protocol::{Order, failure, order};
+pub(crate) use same_traps::untrapped;
 pub(crate) use sanitizer::{Sanitizer, sanitizer_report};
 pub(crate) use space::{Object, PAGE, Request, STACK_END, Source, Space};
 pub(crate) use traps::{BREAKPOINT, Patch};
@@ -87,7 +89,7 @@ impl Process {
             let mut command = Command::new(loader()?);
             command.stdin(orders_reader.try_clone()?).stdout(reports_writer).stderr(OwnedFd::from(their_socket));
             // A group of its own keeps the terminal's signals away.
-            let child = command.arg0("vopr-node").env_clear().process_group(0).spawn()?;
+            let child = untrapped(|| command.arg0("vopr-node").env_clear().process_group(0).spawn())?;
             let (id, reports, socket) = (Pid::from_child(&child), BufReader::new(reports).into(), Arc::new(socket));
             let (is_reaped, core) = Default::default();
             Ok(Process { id, orders, _orders_reader: orders_reader, reports, socket, is_reaped, core })

@@ -7,13 +7,19 @@ use std::time::Duration;
 use rustix::process::Pid;
 use rustix::thread::{CpuSet, sched_getaffinity, sched_getcpu, sched_setaffinity};
 
+use super::same_traps::Trapping;
+
 thread_local! {
     /// The core of the run that this thread makes.
     static CORE: Cell<Option<usize>> = const { Cell::new(None) };
 }
 
-/// This thread, and each process that gets an order from it, stay on one core until this is dropped. Errors only cost time.
-pub(crate) struct Pinned(Option<CpuSet>);
+/// This thread, and each process that gets an order from it, stay on one core until this is dropped, and the thread
+/// [traps](super::same_traps) what they trap. Errors only cost time.
+pub(crate) struct Pinned {
+    before: Option<CpuSet>,
+    _trapping: Option<Trapping>,
+}
 
 fn only(core: usize) -> CpuSet {
     let mut set = CpuSet::new();
@@ -25,18 +31,20 @@ impl Pinned {
     /// Linux chooses the core, so workers that meet on one part again at their next run.
     pub fn anywhere() -> Pinned {
         // A thread that wakes up is placed on an idle core, if there is one.
-        std::thread::sleep(Duration::from_micros(1));
+        if CORE.get().is_none() {
+            std::thread::sleep(Duration::from_micros(1));
+        }
         let core = sched_getcpu();
         let before = sched_getaffinity(None).ok().filter(|_| core < CpuSet::MAX_CPU && CORE.get().is_none());
         let before = before.filter(|_| sched_setaffinity(None, &only(core)).is_ok());
         before.inspect(|_| CORE.set(Some(core)));
-        Pinned(before)
+        Pinned { before, _trapping: Trapping::begin() }
     }
 }
 
 impl Drop for Pinned {
     fn drop(&mut self) {
-        if let Some(before) = &self.0 {
+        if let Some(before) = &self.before {
             CORE.set(None);
             let _ = sched_setaffinity(None, before);
         }

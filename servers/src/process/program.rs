@@ -52,7 +52,8 @@ fn check(path: &Path, environment: &[(String, String)], scripts_left: u32) -> Re
     list.arg("--list").arg(path.canonicalize().map_err(unreadable)?).env_clear();
     // The linker runs outside of the simulation, where `LD_DEBUG_OUTPUT` would write real files and `LD_AUDIT` run code.
     list.envs(environment.iter().filter(|(name, _)| name == "LD_LIBRARY_PATH").cloned());
-    let output = list.output().map_err(|error| wrong(&format!("has a dynamic linker that does not start: {error}")))?;
+    let output = super::untrapped(|| list.output());
+    let output = output.map_err(|error| wrong(&format!("has a dynamic linker that does not start: {error}")))?;
     let said = String::from_utf8_lossy(&output.stderr);
     let why = said.lines().next().unwrap_or("its dynamic linker fails");
     if output.status.success() { Ok(()) } else { Err(wrong(&format!("cannot be loaded: {why}"))) }

@@ -1,4 +1,4 @@
-//! The calls to Linux for which no library has a safe form. This is all the unsafe code of the crate.
+//! The calls to Linux for which no library has a safe form.
 #![allow(unsafe_code)]
 
 use std::io;

@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use serde::{Deserialize, Serialize};
+
 use crate::base::ids::{ClientId, ReplicaId};
 use crate::base::random::{below, prf};
 use crate::base::time::{MICROSECOND, Time};
@@ -19,23 +21,41 @@ const KIND_BYTES: [usize; 2] = [0, 3];
 const CODE_MAX: usize = 1 << 20;
 
 /// The choices of one operation.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct InputStep {
     /// A process does not get it before this time of the plan, in units of 100 µs. So a step keeps its place among the
     /// faults when others are removed.
     pub at: u16,
     /// What the generator reads.
+    #[serde(with = "step_bytes")]
     pub bytes: [u8; STEP_BYTES],
     /// A library's clients take the steps in turn, unless the minimizer has pinned each to its call.
-    pub(crate) pin: Option<Pin>,
+    pub pin: Option<Pin>,
 }
 
 /// The call for which a step is taken.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Pin {
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Pin {
+    /// Who makes it.
     pub client: ClientId,
+    /// Who gets it.
     pub node: ReplicaId,
+    /// When it begins.
     pub at: Time,
+}
+
+/// serde has no arrays of this length.
+mod step_bytes {
+    use serde::de::Error;
+    use serde::{Deserialize, Deserializer, Serialize, Serializer};
+
+    pub(super) fn serialize<S: Serializer>(bytes: &[u8], to: S) -> Result<S::Ok, S::Error> {
+        bytes.serialize(to)
+    }
+
+    pub(super) fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<[u8; super::STEP_BYTES], D::Error> {
+        Vec::deserialize(from)?.try_into().map_err(|_| D::Error::custom("a step has another length"))
+    }
 }
 
 impl InputStep {
@@ -43,7 +63,7 @@ impl InputStep {
     pub const RECORD_BYTES: usize = 2 + STEP_BYTES;
 
     /// Missing bytes are 0.
-    pub(crate) fn of_record(start: &[u8]) -> InputStep {
+    pub fn of_record(start: &[u8]) -> InputStep {
         let byte = |at: usize| start.get(at).copied().unwrap_or(0);
         InputStep {
             at: u16::from_le_bytes([byte(0), byte(1)]),

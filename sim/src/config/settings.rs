@@ -14,8 +14,7 @@ use serde::ser::SerializeMap;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::base::time::Time;
-use crate::config::servers;
-use crate::config::spec::{BATCHING_BITS, Clock, Cluster, Config, Disk, Network, Workload};
+use crate::config::spec::{Clock, Cluster, Config, Disk, Network, Workload};
 
 /// One setting of a configuration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -35,7 +34,7 @@ macro_rules! settings {
             /// All settings, in a fixed order.
             pub fn settings(&self) -> Vec<Setting> {
                 let Config { $($part: $type { $($name: _),* },)* $($whole: _),* } = self;
-                let mut settings = vec![
+                vec![
                     $($(Setting {
                         name: concat!(stringify!($part), ".", stringify!($name)),
                         value: self.$part.$name.into(),
@@ -46,12 +45,7 @@ macro_rules! settings {
                         value: self.$whole.into(),
                         is_time: is_time(stringify!($whole_kind)),
                     },)*
-                ];
-                for carrier in settings.iter_mut().filter(|setting| setting.name == servers::CARRIER) {
-                    carrier.value &= u64::from(BATCHING_BITS);
-                }
-                settings.extend(servers::settings(self).map(|(name, value)| Setting { name, value, is_time: false }));
-                settings
+                ]
             }
 
             /// Changes one setting. [`Config::check`] checks the configuration as a whole.
@@ -59,9 +53,6 @@ macro_rules! settings {
             /// # Errors
             /// There is no setting of this name, or the value is too large for it.
             pub fn set(&mut self, name: &str, value: u64) -> Result<(), String> {
-                if let Some(fits) = servers::set(self, name, value) {
-                    return if fits { Ok(()) } else { Err(too_large(name, value)) };
-                }
                 $($(if name == concat!(stringify!($part), ".", stringify!($name)) {
                     self.$part.$name = $kind::try_from(value).map_err(|_| too_large(name, value))?;
                     return Ok(());
@@ -158,11 +149,19 @@ fn too_large(name: &str, value: u64) -> String {
     format!("{name} is {value}, which is too large")
 }
 
+impl Config {
+    /// The settings that a file has.
+    #[doc(hidden)]
+    pub fn stored_settings(&self) -> Vec<Setting> {
+        let (mut settings, before) = (self.settings(), Config::default().settings());
+        settings.retain(|setting| !LATER.contains(&setting.name) || !before.contains(setting));
+        settings
+    }
+}
+
 impl Serialize for Config {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let mut settings = self.settings();
-        let before = Config::default().settings();
-        settings.retain(|setting| !LATER.contains(&setting.name) || !before.contains(setting));
+        let settings = self.stored_settings();
         let mut map = serializer.serialize_map(Some(settings.len()))?;
         for Setting { name, value, .. } in settings {
             map.serialize_entry(name, &value)?;
@@ -203,9 +202,7 @@ mod tests {
     #[test]
     fn every_setting_is_read_back_as_it_was_written() {
         let mut config = Config::default();
-        let mut written: Vec<_> = (1..=config.settings().len() as u64).collect();
-        // The carrier has room for only a small number.
-        written.swap(0, config.settings().iter().position(|it| it.name == servers::CARRIER).unwrap());
+        let written: Vec<_> = (1..=config.settings().len() as u64).collect();
         for (&place, setting) in written.iter().zip(Config::default().settings()) {
             config.set(setting.name, place).unwrap();
         }

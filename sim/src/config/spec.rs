@@ -8,9 +8,6 @@ use crate::base::words::time;
 /// The bounds of a bandwidth, in bytes per second.
 const BANDWIDTH_MIN: u64 = 100_000;
 const BANDWIDTH_MAX: u64 = 1 << 40;
-/// The other bits of `batching` carry the settings of servers (`servers.rs`).
-pub(super) const BATCHING_BITS: u8 = 0x0F;
-
 /// Sizes, quorums and timeouts of the cluster under test.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Cluster {
@@ -398,7 +395,7 @@ impl Config {
             ("check_quorum", check_quorum.into(), 0, 1),
             ("inflight_max", inflight_max.into(), 1, 4096),
             ("message_bytes_max", message_bytes_max, 0, 1 << 20),
-            ("batching", (batching & BATCHING_BITS).into(), 0, 1),
+            ("batching", batching.into(), 0, 1),
             ("reads_past_log", reads_past_log.into(), 0, 3),
         ] {
             if !(min..=max).contains(&value) {

@@ -1,8 +1,8 @@
 //! The violations that a run ignores: it goes on as if they had not happened, and says which it saw.
 //!
 //! An entry is an invariant (`liveness`), one rule of it (`liveness: requests are not answered`), or a rule at one step
-//! (`view_monotonic: a view decreased, on State while recovering`). If some entries begin with [`ONLY`], the run ignores every
-//! violation that none of those entries names.
+//! (`view_monotonic: a view decreased, on State while recovering`). If the filter names what is checked alone, the run
+//! ignores every violation that none of those entries names.
 //!
 //! A panic ends the run, since its call cannot be resumed; the verdict then depends on what was observed until then. A run
 //! that checks only some rules goes on without the replica instead.
@@ -13,10 +13,6 @@ use crate::invariants::process::no_panic;
 use crate::invariants::support::Violation;
 use crate::protocol::step::Step;
 
-/// The prefix of an entry that names what the run still checks.
-pub const ONLY: &str = "only: ";
-/// An entry that lets a run end early. A broken cluster may never converge, or change views without end.
-pub const BRIEF: &str = "brief-run";
 /// Separates a rule from its step.
 const ON: &str = ", on ";
 
@@ -24,7 +20,7 @@ const ON: &str = ", on ";
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Ignored {
     entries: Vec<(String, bool)>,
-    /// The entries with the prefix [`ONLY`], without that prefix.
+    /// What the run checks alone.
     only: Vec<String>,
     is_brief: bool,
 }
@@ -42,7 +38,7 @@ impl Ignored {
         !self.only.is_empty()
     }
 
-    /// Whether the run has the entry [`BRIEF`].
+    /// Whether the run may end soon after its faults.
     pub(crate) fn is_brief(&self) -> bool {
         self.is_brief
     }
@@ -153,7 +149,7 @@ mod tests {
         };
         let is_ignored = |entries: &[&str], rule, handling| {
             let mut ignored = Ignored::default();
-            ignored.reset(&CheckFilter::decode(&entries.iter().map(ToString::to_string).collect::<Vec<_>>()));
+            ignored.reset(&CheckFilter::of(entries));
             ignored.covers_at(&violation(rule), Some(Step { handling, status: Status::Normal }))
         };
         let at_start = ["durability: lost, on a start"];
@@ -170,10 +166,7 @@ mod tests {
     fn a_known_violation_hides_no_other() {
         let broken = |ignored: &[&str]| {
             let mut script = Script::new();
-            script
-                .checkers
-                .ignored
-                .reset(&CheckFilter::decode(&ignored.iter().map(ToString::to_string).collect::<Vec<_>>()));
+            script.checkers.ignored.reset(&CheckFilter::of(ignored));
             script.committed(&[0], 1..=1);
             let violation = script.say(1, Observation::Committed { op: 1, entry: 7 });
             (violation.map(|violation| violation.invariant), script.checkers.ignored.seen())

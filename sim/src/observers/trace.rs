@@ -18,7 +18,6 @@ use crate::observers::notes::{PacketLabel, SentPacket};
 use crate::observers::sites::{SiteTally, SiteVisit};
 use crate::observers::timing::Timing;
 use crate::protocol::observation::{Seen, Who};
-use crate::protocol::step::Step;
 
 const LANE_A: u64 = 0x9E37_79B9_7F4A_7C15;
 const LANE_B: u64 = 0xC2B2_AE3D_27D4_EB4F;
@@ -34,7 +33,6 @@ pub struct Trace {
     notes: Vec<Note>,
     packets: Vec<SentPacket>,
     journal: Vec<JournalEntry>,
-    pub(crate) wrong_step: Option<Step>,
     pub(crate) cut_off: Option<CutOff>,
     pub(crate) transcript: Option<Box<Transcript>>,
     pub(crate) own_with_data: u64,
@@ -121,7 +119,6 @@ impl Default for Trace {
             notes: Vec::new(),
             packets: Vec::new(),
             journal: Vec::new(),
-            wrong_step: None,
             cut_off: None,
             transcript: None,
             own_with_data: 0,
@@ -142,12 +139,6 @@ impl Trace {
         let mut recorded = std::mem::take(&mut self.recorded);
         recorded.clear();
         *self = Trace { record, recorded, ..Trace::default() };
-    }
-
-    /// The step at which the run broke an invariant. There is none for a panic or a property, which name their place themselves,
-    /// for what fails to happen, and for what only a client sees.
-    pub fn wrong_step(&self) -> Option<Step> {
-        self.wrong_step
     }
 
     /// Whether the run reached the situation that its scenario tests before it ended, even if it ended at a violation: it showed

@@ -10,8 +10,7 @@ use crate::observers::outcomes::Outcomes;
 use crate::observers::trace::Trace;
 use crate::protocol::property::Met;
 use crate::runner::Runner;
-use crate::world::input::RunInput;
-use crate::{Branch, Case, Outcome, System, Time, World};
+use crate::{Case, Outcome, RunOptions, System, Time, World};
 
 /// What takes over the clocks and the random numbers of a run; the crate `hermetic` does.
 pub trait Isolation: 'static {
@@ -57,15 +56,12 @@ impl<S: System, I: Isolation> Runner for Isolated<S, I> {
     fn record_output(&mut self, printed: fn() -> String) {
         self.printed = Some(printed);
     }
-    fn run(&mut self, case: &Case, branch: Option<Branch>, record: bool) -> Outcome {
-        self.run_input(&case.into(), branch, record)
-    }
-    fn run_input(&mut self, input: &RunInput, branch: Option<Branch>, record: bool) -> Outcome {
+    fn run(&mut self, case: &Case, options: RunOptions) -> Outcome {
         let outcome;
-        let input = &RunInput { ending: input.ending, ..I::adapt(&input.to_case()).into_owned().into() };
+        let case = &*I::adapt(case);
         let (goal, pause, printed) = (self.goal.clone(), self.pause, self.printed);
         (outcome, (self.reached, self.moments), self.trace, self.outcomes, self.checks, self.properties) =
-            I::run(input.plain.seed, || {
+            I::run(case.seed, || {
                 let mut world = World::<S>::new();
                 if let Some(set_clocks) = I::SET_CLOCKS {
                     world.share_clocks(set_clocks);
@@ -79,7 +75,7 @@ impl<S: System, I: Isolation> Runner for Isolated<S, I> {
                 if let Some(printed) = printed {
                     world.record_output(printed);
                 }
-                let outcome = world.run_decoded(input, branch, record);
+                let outcome = world.run(case, options);
                 let reached = (world.coverage().reached().to_vec(), world.coverage().moments().to_vec());
                 let trace = world.trace().clone();
                 let (checks, properties) = (world.checkers().checks(), world.properties().to_vec());

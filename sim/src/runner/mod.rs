@@ -9,18 +9,12 @@ use crate::observers::cut_off::CutOff;
 use crate::observers::outcomes::Outcomes;
 use crate::observers::trace::Trace;
 use crate::protocol::property::Met;
-use crate::world::input::RunInput;
-use crate::{Branch, Case, Outcome, System, World};
+use crate::{Case, Outcome, RunOptions, System, World};
 
 /// A world of some system. Each method is the one of [`World`] with the same name.
 pub trait Runner {
-    /// [`World::run_branch`].
-    fn run(&mut self, case: &Case, branch: Option<Branch>, record: bool) -> Outcome;
-    /// The same with the decoded case. The engine calls this.
-    #[doc(hidden)]
-    fn run_input(&mut self, input: &RunInput, branch: Option<Branch>, record: bool) -> Outcome {
-        self.run(&input.to_case(), branch, record)
-    }
+    /// [`World::run`].
+    fn run(&mut self, case: &Case, options: RunOptions) -> Outcome;
     /// [`World::leave_out_coverage`], if that makes runs faster.
     fn leave_out_coverage(&mut self) {}
     /// [`World::keep_snapshots`], if the system can be copied.
@@ -54,11 +48,8 @@ pub trait Runner {
 }
 
 impl<S: System> Runner for World<S> {
-    fn run(&mut self, case: &Case, branch: Option<Branch>, record: bool) -> Outcome {
-        World::run_branch(self, case, branch, record)
-    }
-    fn run_input(&mut self, input: &RunInput, branch: Option<Branch>, record: bool) -> Outcome {
-        self.run_decoded(input, branch, record)
+    fn run(&mut self, case: &Case, options: RunOptions) -> Outcome {
+        World::run(self, case, options)
     }
     fn leave_out_coverage(&mut self) {
         World::leave_out_coverage(self);

@@ -28,12 +28,11 @@ use std::rc::Rc;
 
 use crate::plan::ActionKind;
 use crate::world::World;
-use crate::world::case::{Case, Outcome};
+use crate::world::case::{Case, Outcome, RunOptions};
 use crate::world::core::Core;
 use crate::world::deployment::Deployment;
 use crate::world::event::Event;
 use crate::world::inject::replays;
-use crate::world::input::RunInput;
 use crate::world::system::System;
 use crate::world::twins::Twin;
 
@@ -85,7 +84,7 @@ impl<S: System> Core<S> {
 
 /// The state of a run when a branch of its plan began, or before the event of a [`Branch`].
 struct Snapshot<S: System> {
-    case: Rc<RunInput>,
+    case: Rc<Case>,
     /// The number of actions before the branch of the plan; `None` for a [`Branch`].
     actions: Option<usize>,
     /// Its size, by `Core::bytes`.
@@ -106,7 +105,7 @@ pub(crate) struct Snapshots<S: System> {
     /// The oldest use comes first.
     kept: Vec<Snapshot<S>>,
     /// The case that is running, while its run is to leave a snapshot, and whether that is for a [`Branch`].
-    case: Option<(Rc<RunInput>, bool)>,
+    case: Option<(Rc<Case>, bool)>,
     /// How many events of its run were taken from one of them.
     resumed: u64,
 }
@@ -130,24 +129,24 @@ impl<S: System> Snapshots<S> {
 }
 
 impl<S: System> Snapshot<S> {
-    /// Whether the run of `input` is the same up to the snapshot.
-    fn fits(&self, input: &RunInput, branch: Option<Branch>) -> bool {
-        let shared = match (self.actions, branch) {
+    /// Whether the run of a case is the same up to the snapshot.
+    fn fits(&self, case: &Case, options: RunOptions) -> bool {
+        if (RunOptions { branch: options.branch, ..self.core.run_options }) != options {
+            return false;
+        }
+        let shared = match (self.actions, options.branch) {
             (Some(shared), None) => shared,
-            (None, Some(Branch { after, .. })) => return self.core.event < after && *self.case == *input,
+            (None, Some(Branch { after, .. })) => return self.core.event < after && *self.case == *case,
             _ => return false,
         };
-        let (RunInput { plain, steps, checks, servers, ending }, case) = (&*self.case, &input.plain);
-        let Case { system, scenario: _, config, seed, liars, actions, bugs, marks, ignored: _ } = plain;
-        *seed == case.seed
-            && case.actions.starts_with(&actions[..shared])
+        let own = &*self.case;
+        let starts_alike = own.seed == case.seed
+            && case.actions.starts_with(&own.actions[..shared])
             && case.actions.get(shared).is_some_and(|action| {
-                matches!(action.what, ActionKind::Branch { .. }) && action.when == actions[shared].when
-            })
-            && (config, liars) == (&case.config, &case.liars)
-            && (system, bugs, marks) == (&case.system, &case.bugs, &case.marks)
-            && (steps, checks, servers, ending) == (&input.steps, &input.checks, &input.servers, &input.ending)
-            && replays(plain) == replays(case)
+                matches!(action.what, ActionKind::Branch { .. }) && action.when == own.actions[shared].when
+            });
+        let settings = |case: &Case| Case { scenario: String::new(), actions: Vec::new(), ..case.clone() };
+        starts_alike && settings(own) == settings(case) && replays(own) == replays(case)
     }
 }
 
@@ -164,27 +163,27 @@ impl<S: System> World<S> {
     }
 
     /// Whether a run that continued from a snapshot has the outcome of the whole run. Only some runs are repeated to find out.
-    pub(crate) fn is_whole(&self, (input, branch): (&RunInput, Option<Branch>), outcome: &Outcome) -> bool {
+    pub(crate) fn is_whole(&self, case: &Case, options: RunOptions, outcome: &Outcome) -> bool {
         if self.snapshots.resumed == 0 || !outcome.digest.is_multiple_of(16) {
             return true;
         }
         let mut world = World::<S>::new();
         world.core.deployment.clone_from(&self.core.deployment);
         world.core.servers.clone_from(&self.core.servers);
-        world.run_decoded(input, branch, false) == *outcome
+        world.run(case, options) == *outcome
     }
 
     /// Begins the run of a case at the latest snapshot that fits, unless the run is recorded. Returns whether it does.
-    pub(crate) fn resume(&mut self, input: &RunInput, branch: Option<Branch>, record: bool) -> bool {
-        let case = &input.plain;
+    pub(crate) fn resume(&mut self, case: &Case, options: RunOptions) -> bool {
+        let RunOptions { branch, record, .. } = options;
         (self.snapshots.case, self.snapshots.resumed) = (None, 0);
         let has_branch = || case.actions.iter().any(|action| matches!(action.what, ActionKind::Branch { .. }));
         if record || self.snapshots.most == 0 || !(branch.is_some() || has_branch()) {
             return false;
         }
-        self.snapshots.case = Some((Rc::new(input.clone()), branch.is_some()));
+        self.snapshots.case = Some((Rc::new(case.clone()), branch.is_some()));
         let kept = &mut self.snapshots.kept;
-        let fitting = kept.iter().enumerate().filter(|(_, snapshot)| snapshot.fits(input, branch));
+        let fitting = kept.iter().enumerate().filter(|(_, snapshot)| snapshot.fits(case, options));
         let latest = fitting.max_by_key(|(_, snapshot)| (snapshot.actions, snapshot.core.event));
         let Some((index, _)) = latest else { return false };
         let snapshot = kept.remove(index);
@@ -220,7 +219,7 @@ impl<S: System> World<S> {
         // A search has seen these in the run that this one goes on from.
         self.core.rounds.facts.clear();
         if let Some((case, false)) = self.snapshots.case.clone()
-            && !case.plain.actions[branch + 1..].iter().any(|action| matches!(action.what, ActionKind::Branch { .. }))
+            && !case.actions[branch + 1..].iter().any(|action| matches!(action.what, ActionKind::Branch { .. }))
         {
             self.keep(case, Some(branch));
         }
@@ -244,7 +243,7 @@ impl<S: System> World<S> {
 
     // A new core takes 20 KiB of the stack, which the function that handles every event must not reserve.
     #[inline(never)]
-    fn keep(&mut self, case: Rc<RunInput>, actions: Option<usize>) {
+    fn keep(&mut self, case: Rc<Case>, actions: Option<usize>) {
         let bytes = self.core.bytes() + self.replicas.iter().flatten().map(S::bytes_outside).sum::<usize>();
         let deployment = self.core.deployment().and_then(Deployment::save);
         let lacks_deployment = self.core.deployment().is_some() && deployment.is_none();

@@ -4,19 +4,30 @@
 use serde::{Deserialize, Serialize};
 
 use crate::base::ids::ReplicaSet;
+use crate::base::random::{below, prf};
+use crate::base::steps::{InputStep, Recipe, STEPS_MAX, StepFeed};
 use crate::base::time::Time;
+use crate::config::servers::ServerSettings;
 use crate::config::spec::Config;
+use crate::config::symptoms::Symptoms;
 use crate::invariants::Violation;
+use crate::invariants::check_filter::CheckFilter;
 use crate::observers::mark::Mark;
 use crate::observers::service::Service;
 use crate::plan::{ACTIONS_MAX, Action};
+use crate::protocol::step::Step;
+use crate::world::branch::Branch;
 
 /// Everything that a run depends on.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+///
+/// Releases add fields, so end a literal with `..Case::default()`.
+// A failure file stores a further field by its name, unless it has its default. So that has to mean "as before".
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct Case {
     /// The system under test, by name.
     pub system: String,
-    /// The name of the scenario that it was built from. For servers, it also selects their clock and how they are killed.
+    /// The name of the scenario that it was built from.
     pub scenario: String,
     /// The whole effective configuration.
     pub config: Config,
@@ -30,13 +41,75 @@ pub struct Case {
     pub bugs: Vec<String>,
     /// The marks that the run has to show; otherwise it is vacuous.
     pub marks: Vec<Mark>,
-    /// Known violations that the run ignores: invariants, or single rules as `invariant: rule`. A `.kmb` file has them at
-    /// its end. Entries that name no invariant, such as `#steps`, encode further settings of the run.
-    #[serde(skip)]
-    pub ignored: Vec<String>,
+    /// The steps; with `None`, they follow from the seed.
+    pub steps: Option<Vec<InputStep>>,
+    /// What the run checks.
+    pub checks: CheckFilter,
+    /// The settings that only servers have.
+    pub servers: ServerSettings,
+    /// Whether a core has to serve before all replicas are healed.
+    pub tests_failover: bool,
+}
+
+/// How a case is run. No file stores this.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[allow(clippy::struct_excessive_bools, reason = "independent settings")]
+pub struct RunOptions {
+    /// Whether the trace keeps every observation.
+    pub record: bool,
+    /// The event after which the run becomes another one.
+    pub branch: Option<Branch>,
+    /// Whether the executor confirms a stall by a longer run. A stored stall needs no such run.
+    pub confirms_stall: bool,
+    /// Whether this is that longer run.
+    pub waits_longer: bool,
+    /// Whether the first violation beyond the promise ends the run, if it has a diagnosis.
+    pub stops_at_diagnosis: bool,
+}
+
+impl RunOptions {
+    /// The case as it is.
+    pub const PLAIN: RunOptions = RunOptions {
+        record: false,
+        branch: None,
+        confirms_stall: false,
+        waits_longer: false,
+        stops_at_diagnosis: false,
+    };
+    /// The same with every observation.
+    pub const RECORDED: RunOptions = RunOptions { record: true, ..RunOptions::PLAIN };
+
+    /// By how much the time for a recovery is multiplied.
+    pub(crate) fn patience(self) -> u64 {
+        if self.waits_longer { 9 } else { 1 }
+    }
 }
 
 impl Case {
+    /// The steps that its run gets: those that it stores, or else those of its seed.
+    pub fn given_steps(&self) -> Vec<InputStep> {
+        self.feed().ask().to_vec()
+    }
+
+    pub(super) fn feed(&self) -> StepFeed {
+        let Case { seed, ref config, .. } = *self;
+        let (count, spares) = if self.servers.has_phases {
+            let least = 16 << below(prf(seed, 0, 0, 6), 4);
+            ((least + below(prf(seed, 1, 0, 6), least)) as usize, 0)
+        } else {
+            let requests = STEPS_MAX.min(config.workload.requests as usize);
+            (requests, 3 * requests)
+        };
+        StepFeed::new(Recipe { seed, count, spares, heal_at: config.heal_at }, self.steps.clone())
+    }
+
+    /// The case as its scenario has made it: without its failover phase and its symptoms.
+    #[must_use]
+    pub fn without_draws(&self) -> Case {
+        let servers = ServerSettings { symptoms: Symptoms::default(), ..self.servers };
+        Case { servers, tests_failover: false, ..self.clone() }
+    }
+
     /// Checks that the case can be run within bounded time and memory, and that a correct cluster can pass it.
     ///
     /// # Errors
@@ -64,6 +137,10 @@ impl Case {
         }
         if self.marks.len() > 16 {
             return Err(format!("{} marks; at most 16 are allowed", self.marks.len()));
+        }
+        let steps = self.steps.as_deref().unwrap_or_default();
+        if steps.len() > STEPS_MAX || steps.iter().any(|step| step.pin.is_some() != steps[0].pin.is_some()) {
+            return Err(format!("the steps are malformed, or more than {STEPS_MAX}"));
         }
         Ok(())
     }
@@ -101,7 +178,9 @@ pub struct Outcome {
     pub actions_done: u32,
     /// The number of actions that were skipped.
     pub actions_skipped: u32,
-    /// The entries of [`Case::ignored`] whose violations the run saw.
+    /// The step that broke the invariant, if the violation has one.
+    pub step: Option<Step>,
+    /// The entries of [`Case::checks`] whose violations the run saw.
     pub ignored: Vec<String>,
     /// The first violation beyond the promise, if any; it is never a failure.
     pub beyond_the_promise: Option<Violation>,

@@ -55,9 +55,9 @@ use crate::protocol::terms::stored_name;
 use crate::recovery::phase::RunPhase;
 use crate::recovery::service::Recovering;
 use crate::world::applicable;
+use crate::world::case::{Case, RunOptions};
 use crate::world::deployment::Deployment;
 use crate::world::event::{Event, Midway, Split, TWIN};
-use crate::world::input::{RunEnding, RunInput};
 use crate::world::recovery_state::Recovery;
 use crate::world::round_state::Rounds;
 use crate::world::system::{BugSet, System};
@@ -193,7 +193,8 @@ pub struct Core<S: System> {
     pub(crate) step: Option<Step>,
     pub(crate) wrong_step: Option<Step>,
     pub(crate) beyond: Option<Violation>,
-    pub(crate) ending: RunEnding,
+    pub(crate) run_options: RunOptions,
+    pub(crate) tests_failover: bool,
     pub(crate) recovery: Recovery,
     pub(crate) rounds: Rounds<S::Message>,
     /// Whether the rest of the plan is left out (`world/branch.rs`).
@@ -315,7 +316,8 @@ impl<S: System> Core<S> {
             step: None,
             wrong_step: None,
             beyond: None,
-            ending: RunEnding::default(),
+            run_options: RunOptions::PLAIN,
+            tests_failover: false,
             recovery: Recovery::default(),
             rounds: Rounds::default(),
             planless: false,
@@ -333,12 +335,11 @@ impl<S: System> Core<S> {
     }
 
     /// Resets everything for a run of this case; keeps the allocations.
-    pub(crate) fn reset(&mut self, input: &RunInput, record: bool) {
-        let case = &input.plain;
+    pub(crate) fn reset(&mut self, case: &Case, options: RunOptions) {
         let replicas = case.config.cluster.replicas;
         (self.now, self.event, self.activity) = (0, 0, 0);
         self.config.clone_from(&case.config);
-        let clients = self.deployment.as_ref().map(|it| it.begin_input(input, &mut self.config)).or_else(S::clients);
+        let clients = self.deployment.as_ref().map(|it| it.begin(case, &mut self.config)).or_else(S::clients);
         self.keys = Keys::new(case.seed);
         self.queue.clear();
         self.zones = S::zones(&self.config.cluster);
@@ -364,7 +365,7 @@ impl<S: System> Core<S> {
         self.cluster_view.reset(&self.config, case.liars);
         self.checkers.reset(&self.config, case.liars, S::EXEMPT);
         self.checkers.set_founded(S::FOUNDED);
-        self.checkers.ignored.reset(&input.checks);
+        self.checkers.ignored.reset(&case.checks);
         self.checkers.leave_outputs_to_a_workload(self.callers.is_some());
         let settings = self.callers.as_ref().map(|callers| &callers.settings);
         let marks =
@@ -373,10 +374,11 @@ impl<S: System> Core<S> {
         self.service.reset(self.config.workload.clients);
         self.properties.reset();
         self.coverage.reset(&self.config, case.liars);
-        self.trace.reset(record);
-        self.trace.feed = input.feed();
-        (self.ending, self.recovery, self.trace.exercised) = (input.ending, Recovery::default(), Exercised::default());
-        self.outcomes.reset(record, case.actions.len());
+        self.trace.reset(options.record);
+        self.trace.feed = case.feed();
+        (self.run_options, self.tests_failover) = (options, case.tests_failover);
+        (self.recovery, self.trace.exercised) = (Recovery::default(), Exercised::default());
+        self.outcomes.reset(options.record, case.actions.len());
         (self.actions_done, self.actions_skipped, self.triggered) = (0, 0, 0);
         (self.deceivers, self.equivocated) = (ReplicaSet::default(), false);
         (self.falsifier, self.weighed, self.between_twins) = (Falsifier::new(), 0, Vec::new());
@@ -547,7 +549,7 @@ impl<S: System> Core<S> {
             self.wrong_step = step;
         }
         let is_first_beyond = !enforced && self.beyond.is_none();
-        if is_first_beyond && self.ending.stops_at_diagnosis && diagnosis::split(violation.rule).1.is_some() {
+        if is_first_beyond && self.run_options.stops_at_diagnosis && diagnosis::split(violation.rule).1.is_some() {
             self.violation.get_or_insert_with(|| violation.clone());
         }
         let place = if enforced { &mut self.violation } else { &mut self.beyond };

@@ -4,13 +4,11 @@
 use std::any::Any;
 
 use crate::base::ids::{ReplicaId, ReplicaSet, TimerId};
-use crate::base::time::Time;
 use crate::config::spec::Config;
 use crate::history::Clients;
 use crate::plan::ActionKind;
 use crate::protocol::observation::{Fault, SkipReason};
 use crate::world::case::Case;
-use crate::world::input::RunInput;
 
 /// The timer with which the world wakes the replicas when their deployment has work for them.
 pub const WAKE: TimerId = TimerId(0);
@@ -37,7 +35,6 @@ pub enum Visit {
     /// The run is over.
     End,
     /// Replicas have not served without the others, which return now.
-    #[doc(hidden)]
     Stall,
 }
 
@@ -45,13 +42,7 @@ pub enum Visit {
 pub trait Deployment: Any {
     /// A run begins. The deployment may adjust the timeouts of the configuration. Returns its clients.
     fn begin(&self, case: &Case, config: &mut Config) -> Clients;
-    /// The same with the decoded case. The world calls this.
-    #[doc(hidden)]
-    fn begin_input(&self, input: &RunInput, config: &mut Config) -> Clients {
-        self.begin(&input.to_case(), config)
-    }
     /// Whether the plan of the run waits until a replica begins it.
-    #[doc(hidden)]
     fn delays_plan(&self) -> bool {
         false
     }
@@ -71,14 +62,8 @@ pub trait Deployment: Any {
     /// Whether the replicas have to serve after the faults.
     fn owes_service(&self) -> bool;
     /// Whether the others have to serve while these replicas stay away.
-    #[doc(hidden)]
     fn may_lose(&self, _away: ReplicaSet) -> bool {
         false
-    }
-    /// The world no longer asks this. Servers state their deadline by `Recovering::time_to_recover`.
-    #[doc(hidden)]
-    fn time_past_deadline(&self) -> Option<Time> {
-        None
     }
     /// Words to add to the report of a violation.
     fn circumstances(&self) -> &'static str;

@@ -54,7 +54,7 @@ impl<S: System> Core<S> {
             && (!S::PROFILE.misses(Feature::Elections) || S::PROFILE.has(Feature::Bft));
         let is_library = elects && has_room && self.callers.as_ref().is_none_or(|it| it.recorder().is_some());
         // The phase's own crash and election must not count as the marks of the scenario.
-        let is_tested = self.ending.tests_failover
+        let is_tested = self.tests_failover
             && (is_library || self.deployment().is_some())
             && self.owed.liveness
             && !self.cluster_view.has_stranded()

@@ -418,7 +418,7 @@ impl<S: System> Core<S> {
         S::PROFILE.family().is_some()
             && (!keeps_links || S::PROFILE.survives_partial_partitions(cluster))
             && left >= cluster.replication_quorum.max(cluster.view_change_quorum).into()
-            && (!cluster.reconfigures() || self.ending.tests_failover && self.may_lose(away))
+            && (!cluster.reconfigures() || self.tests_failover && self.may_lose(away))
             && self.liars.is_empty()
             && is_whole
             && is_founded

@@ -31,13 +31,11 @@ pub mod calls;
 pub mod case;
 mod core;
 mod deployed;
-#[doc(hidden)]
 pub mod deployment;
 mod event;
 pub mod failover;
 mod healing;
 mod inject;
-pub mod input;
 mod ntp;
 pub mod plan_clock;
 pub mod procedures;
@@ -57,8 +55,6 @@ mod transport;
 mod twins;
 
 pub use self::core::Core;
-#[doc(hidden)]
-pub use crate::world::branch::{Branch, Onward};
 
 use std::rc::Rc;
 
@@ -83,19 +79,18 @@ use crate::protocol::property::Met;
 use crate::protocol::step::Handling;
 use crate::recovery::phase::RunPhase;
 use crate::world::backlog::Backlog;
-use crate::world::branch::Snapshots;
-use crate::world::case::{Case, Outcome, Verdict};
+use crate::world::branch::{Branch, Snapshots};
+use crate::world::case::{Case, Outcome, RunOptions, Verdict};
 use crate::world::core::ALL_EFFECTS;
 use crate::world::deployment::{Deployment, Visit};
 use crate::world::event::Event;
 use crate::world::inject::Effect;
-use crate::world::input::RunInput;
 use crate::world::system::{Bug, ClusterSpec, Env, System};
 use crate::world::twins::Twin;
 
 /// The interval of the checks for convergence in the heal phase.
 const CHECK_INTERVAL: Time = 50 * MILLISECOND;
-/// After so many events, a [brief run](crate::invariants::ignored::BRIEF) checks again whether it can end.
+/// After so many events, a brief run checks again whether it can end.
 const BRIEF_CHECK_EVENTS: u64 = 256;
 /// With more waiting events than this, the run is stopped as a runaway.
 const QUEUE_MAX: usize = 1 << 20;
@@ -150,25 +145,15 @@ impl<S: System> World<S> {
         world
     }
 
-    /// Runs a case; with `record`, the trace keeps every observation. The case must have passed [`Case::check`].
-    /// Planted bugs that the system does not know are ignored.
-    pub fn run(&mut self, case: &Case, record: bool) -> Outcome {
-        self.run_branch(case, None, record)
-    }
-
-    /// Like [`World::run`], but the run changes after the event of `branch`.
-    pub fn run_branch(&mut self, case: &Case, branch: Option<Branch>, record: bool) -> Outcome {
-        self.run_decoded(&case.into(), branch, record)
-    }
-
-    pub(crate) fn run_decoded(&mut self, input: &RunInput, branch: Option<Branch>, record: bool) -> Outcome {
-        if !self.resume(input, branch, record) {
-            self.reset(input, record);
+    /// Runs a case, which must have passed [`Case::check`]. Planted bugs that the system does not know are ignored.
+    pub fn run(&mut self, case: &Case, options: RunOptions) -> Outcome {
+        if !self.resume(case, options) {
+            self.reset(case, options);
             self.begin();
         }
         #[cfg(vopr_edges)]
         self.core.coverage.forget_edges();
-        let (whole_branch, mut branch) = (branch, branch);
+        let mut branch = options.branch;
         loop {
             match panics::caught(|| self.live(branch)) {
                 Ok(Ending::Healed) => {
@@ -205,7 +190,7 @@ impl<S: System> World<S> {
         self.visit(Visit::End);
         let outcome = self.outcome();
         debug_assert!(
-            self.is_whole((input, whole_branch), &outcome),
+            self.is_whole(case, options, &outcome),
             "a copy of a replica goes on differently: see `System::copy`"
         );
         outcome
@@ -306,9 +291,8 @@ impl<S: System> World<S> {
         &self.core.checkers
     }
 
-    fn reset(&mut self, input: &RunInput, record: bool) {
-        self.core.reset(input, record);
-        let case = &input.plain;
+    fn reset(&mut self, case: &Case, options: RunOptions) {
+        self.core.reset(case, options);
         let replicas = usize::from(case.config.cluster.replicas);
         self.replicas.clear();
         self.replicas.resize_with(replicas, || None);
@@ -334,7 +318,8 @@ impl<S: System> World<S> {
 
     fn live(&mut self, branch: Option<Branch>) -> Ending {
         let more = self.core.deployment().map_or(0, |_| traffic::events_of(&self.core.actions));
-        let events_max = (events_max(&self.core.config) + more) * self.core.ending.length();
+        let events_max = (events_max(&self.core.config) + more)
+            * (self.core.run_options.patience() << u8::from(self.core.tests_failover));
         // The next event at which something besides the event loop is due. One comparison per event covers all
         // reasons. A run has a branch or a pause, never both.
         let mut stop = events_max + 1;
@@ -727,7 +712,6 @@ impl<S: System> World<S> {
         if core.trace.is_recorded() {
             core.trace.transcript = checking(|| core.transcript()).map(Box::new);
         }
-        core.trace.wrong_step = core.wrong_step;
         core.trace.tally = std::mem::take(&mut core.sites.tally);
         core.trace.facts = std::mem::take(&mut core.rounds.facts);
         core.trace.visits = std::mem::take(&mut core.sites.visits);
@@ -744,6 +728,7 @@ impl<S: System> World<S> {
             service: core.service.service(),
             actions_done: core.actions_done,
             actions_skipped: core.actions_skipped,
+            step: core.wrong_step,
             ignored: core.checkers.ignored.seen(),
             beyond_the_promise: core.beyond.clone(),
         }

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::*;
+use crate::RunOptions;
 use crate::base::ids::ClientId;
 use crate::base::time::SECOND;
 use crate::config::model::Store;
@@ -83,7 +84,7 @@ impl System for Alone {
 }
 
 fn run(change: impl FnOnce(&mut Case)) -> Outcome {
-    World::<Alone>::new().run(&case(change), false)
+    World::<Alone>::new().run(&case(change), RunOptions::PLAIN)
 }
 
 fn case(change: impl FnOnce(&mut Case)) -> Case {
@@ -100,7 +101,7 @@ fn case(change: impl FnOnce(&mut Case)) -> Case {
         actions: Vec::new(),
         bugs: Vec::new(),
         marks: Vec::new(),
-        ignored: Vec::new(),
+        ..Case::default()
     };
     change(&mut case);
     case
@@ -215,13 +216,13 @@ fn members_that_do_not_exist_are_no_members_and_those_in_force_are_not_waited_fo
 fn a_branch_is_the_same_run_up_to_its_event_and_another_one_afterwards() {
     let case = case(|case| case.actions = vec![slow(SECOND / 1000, SECOND), slow(2 * SECOND, SECOND)]);
     let mut world = World::<Alone>::new();
-    let original = world.run(&case, true);
+    let original = world.run(&case, RunOptions::RECORDED);
     let recorded = world.trace().recorded().to_vec();
     assert_eq!(world.outcomes().begun().iter().map(|begun| begun.action).collect::<Vec<_>>(), [0, 1]);
     let after = world.outcomes().begun()[0].event + 20;
     let end = recorded.iter().filter(|seen| seen.event <= after).count();
     let mut branch = |after, onward| {
-        let outcome = world.run_branch(&case, Some(Branch { after, onward }), true);
+        let outcome = world.run(&case, RunOptions { branch: Some(Branch { after, onward }), ..RunOptions::RECORDED });
         (outcome, world.trace().recorded().to_vec())
     };
 
@@ -246,10 +247,10 @@ fn a_branch_is_the_same_run_up_to_its_event_and_another_one_afterwards() {
 fn what_a_replica_prints_has_its_place_in_the_trace_and_changes_nothing() {
     let case = case(|_| {});
     let mut world = World::<Alone>::new();
-    let silent = world.run(&case, true);
+    let silent = world.run(&case, RunOptions::RECORDED);
     assert!(world.trace().notes().is_empty());
     world.record_output(|| "one\ntwo\n".to_string());
-    assert_eq!(world.run(&case, true), silent);
+    assert_eq!(world.run(&case, RunOptions::RECORDED), silent);
     let (seen, notes) = (world.trace().recorded(), world.trace().notes());
     assert!(notes.len() > 10 && notes.iter().zip(["one", "two"].iter().cycle()).all(|(note, line)| note.line == *line));
     for note in notes {
@@ -332,10 +333,10 @@ impl System for Counter {
 fn answers_without_positions_are_judged_by_any_order_that_explains_them() {
     let case = case(|case| case.system = Counter::NAME.to_owned());
     let mut world = World::<Counter>::new();
-    let outcome = world.run(&case, false);
+    let outcome = world.run(&case, RunOptions::PLAIN);
     assert_eq!((outcome.verdict, outcome.committed), (Verdict::Passed, 0));
     let forgetful = Case { bugs: vec!["forgets".to_owned()], ..case };
-    let Verdict::Violated(violation) = world.run(&forgetful, false).verdict else { panic!("it passes") };
+    let Verdict::Violated(violation) = world.run(&forgetful, RunOptions::PLAIN).verdict else { panic!("it passes") };
     assert_eq!((violation.invariant, violation.rule), ("linearizability", "no order explains the answers"));
 }
 
@@ -348,7 +349,7 @@ fn no_early_heal_phase_begins_while_a_task_starves() {
         case.actions = vec![at(5, starve), at(10, ActionKind::Heal), at(20, ActionKind::Heal)];
     });
     let mut world = World::<Counter>::new();
-    world.run(&case, true);
+    world.run(&case, RunOptions::RECORDED);
     let healed = world.trace().recorded().iter().find(|seen| seen.what == Observation::Healed);
     assert_eq!(healed.map(|seen| seen.at), Some(20 * MILLISECOND));
 }
@@ -368,7 +369,7 @@ fn a_copy_that_lacks_something_is_noticed() {
             case.actions = vec![Action { when, what: ActionKind::Branch { draws: 1 } }];
         });
         for _ in 0..2 {
-            world.run(&case, false);
+            world.run(&case, RunOptions::PLAIN);
         }
     }
 }

@@ -43,7 +43,7 @@ pub fn time_left<S: System>(env: &Env<'_, S>) -> Time {
 
 /// Whether this run confirms a stall.
 pub fn is_confirming<S: System>(env: &Env<'_, S>) -> bool {
-    env.core.ending.waits_longer
+    env.core.run_options.waits_longer
 }
 
 /// A client has finished one of its steps, each of which has the whole time of a phase.
@@ -122,7 +122,7 @@ impl<S: System> Core<S> {
     /// The times for all phases. They are fixed when the faults end.
     pub(super) fn limits(&self) -> Limits {
         let (base, is_stated) = self.servers().map_or((self.config.heal_max, false), Recovering::time_to_recover);
-        let patient = base.saturating_mul(self.ending.patience());
+        let patient = base.saturating_mul(self.run_options.patience());
         let longest = match self.deployment() {
             None => patient,
             Some(_) if is_stated => base,

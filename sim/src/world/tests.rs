@@ -3,6 +3,7 @@
 use std::cell::RefCell;
 
 use super::*;
+use crate::RunOptions;
 use crate::base::ids::TimerId;
 use crate::base::storage::{IoId, Zone};
 use crate::base::time::SECOND;
@@ -156,7 +157,7 @@ fn case(actions: &[Action]) -> Case {
         actions: actions.to_vec(),
         bugs: Vec::new(),
         marks: Vec::new(),
-        ignored: Vec::new(),
+        ..Case::default()
     }
 }
 
@@ -183,9 +184,9 @@ fn run(case: &Case) -> (Vec<Seen>, Vec<Line>, Outcome) {
     panics::silence();
     NOTES.take();
     let mut world = World::<Toy>::new();
-    let outcome = world.run(case, true);
+    let outcome = world.run(case, RunOptions::RECORDED);
     let notes = NOTES.take();
-    let digest = world.run(case, false).digest;
+    let digest = world.run(case, RunOptions::PLAIN).digest;
     assert_eq!(digest, outcome.digest, "the same case in a used world");
     assert_eq!(NOTES.take(), notes);
     (world_trace(case), notes, outcome)
@@ -193,7 +194,7 @@ fn run(case: &Case) -> (Vec<Seen>, Vec<Line>, Outcome) {
 
 fn world_trace(case: &Case) -> Vec<Seen> {
     let mut world = World::<Toy>::new();
-    world.run(case, true);
+    world.run(case, RunOptions::RECORDED);
     NOTES.take();
     world.trace().recorded().to_vec()
 }
@@ -469,9 +470,9 @@ fn a_panic_of_a_correct_replica_is_a_violation_and_of_a_liar_is_not() {
     let Verdict::Violated(violation) = run(&honest).2.verdict else { panic!("not found") };
     let first = culprit(violation);
     let mut world = World::<Toy>::new();
-    let mut cut_off = |case: &Case| (world.run(case, false), world.trace().cut_off().map(|why| why.kind));
+    let mut cut_off = |case: &Case| (world.run(case, RunOptions::PLAIN), world.trace().cut_off().map(|why| why.kind));
     assert_eq!(cut_off(&honest).1, None);
-    let ignoring = Case { ignored: vec!["no_panic".to_owned()], ..honest };
+    let ignoring = Case { checks: crate::invariants::check_filter::CheckFilter::of(["no_panic"]), ..honest };
     assert_eq!(cut_off(&ignoring).1, Some(CutOffKind::IgnoredPanic));
     let (outcome, kind) = cut_off(&Case { liars: first, ..case });
     assert_eq!(kind, Some(CutOffKind::LiarPanicked));
@@ -533,7 +534,7 @@ fn a_history_with_too_many_orders_is_no_pass() {
         let workload = &mut case.config.workload;
         (workload.clients, workload.requests) = (clients, 2 * u32::from(clients));
         (workload.think_min, workload.think_max) = (0, 0);
-        World::<Register>::new().run(&case, false).verdict
+        World::<Register>::new().run(&case, RunOptions::PLAIN).verdict
     };
     assert_eq!(verdict(3), Verdict::Passed);
     let crowded = verdict(40);
@@ -545,7 +546,7 @@ fn a_runaway_cluster_is_stopped() {
     let mut case = case(&[]);
     case.bugs = vec!["spins".to_owned()];
     panics::silence();
-    let outcome = World::<Toy>::new().run(&case, false);
+    let outcome = World::<Toy>::new().run(&case, RunOptions::PLAIN);
     NOTES.take();
     let Verdict::Violated(violation) = outcome.verdict else { panic!("not stopped") };
     assert_eq!((violation.invariant, violation.rule), ("resource_limits", "too many events"));
@@ -566,7 +567,7 @@ fn every_message_and_every_action_has_its_fate_told() {
     ];
     let case = case(&actions);
     let mut world = World::<Toy>::new();
-    world.run(&case, true);
+    world.run(&case, RunOptions::RECORDED);
     NOTES.take();
     let (seen, outcomes) = (world.trace().recorded(), world.outcomes());
 
@@ -628,10 +629,10 @@ fn a_run_pauses_once_before_the_event_and_then_goes_on() {
     thread_local!(static PAUSED: RefCell<Vec<usize>> = const { RefCell::new(Vec::new()) });
     let noted = || NOTES.with_borrow(Vec::len);
     let mut world = World::<Toy>::new();
-    let (usual, all) = (world.run(&case(&[]), false), noted());
+    let (usual, all) = (world.run(&case(&[]), RunOptions::PLAIN), noted());
     for event in [1, 40] {
         world.pause_before(event, || PAUSED.with_borrow_mut(|paused| paused.push(NOTES.with_borrow(Vec::len))));
-        assert_eq!(world.run(&case(&[]), false), usual);
+        assert_eq!(world.run(&case(&[]), RunOptions::PLAIN), usual);
     }
     let paused = PAUSED.take();
     assert!(paused.len() == 2 && paused[0] == all && paused[0] < paused[1], "{paused:?}");

@@ -6,7 +6,7 @@ use std::sync::OnceLock;
 
 use c_host::{Code, Functions, Replica};
 use scenarios::ScenarioType;
-use sim::{Outcome, System, Verdict, World};
+use sim::{Outcome, RunOptions, System, Verdict, World};
 
 const SEEDS: u64 = 100;
 
@@ -48,7 +48,7 @@ impl Code for ShipsEarly {
 fn run<C: Code>(scenario: &str, seeds: u64) -> Vec<Outcome> {
     let scenario = ScenarioType::from_name(scenario).expect("it exists").create_scenario();
     let mut world = World::<Replica<C>>::new();
-    (0..seeds).map(|seed| world.run(&scenario.random_case(Replica::<C>::NAME, &[], seed), false)).collect()
+    (0..seeds).map(|seed| world.run(&scenario.random_case(Replica::<C>::NAME, &[], seed), RunOptions::PLAIN)).collect()
 }
 
 #[test]

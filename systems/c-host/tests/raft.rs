@@ -4,7 +4,7 @@
 
 use c_host::{Raft, Replica};
 use scenarios::{Scenario, ScenarioType};
-use sim::{System, Verdict, Violation, World};
+use sim::{RunOptions, System, Verdict, Violation, World};
 
 /// The wrong steps of findings 1 and 7, which most elections show, and few clients feel.
 const STEPS: &[&str] = &[
@@ -20,9 +20,9 @@ fn broken(scenario: &str, seeds: u64, bugs: &[String], ignored: &[&str]) -> Vec<
     let mut rules = Vec::new();
     for seed in 0..seeds {
         let mut case = scenario.random_case(Replica::<Raft>::NAME, bugs, seed);
-        case.ignored = ignored.iter().map(ToString::to_string).collect();
-        let outcome = world.run(&case, false);
-        assert_eq!(again.run(&case, false).digest, outcome.digest, "{seed}");
+        case.checks.ignore(ignored.iter().map(ToString::to_string));
+        let outcome = world.run(&case, RunOptions::PLAIN);
+        assert_eq!(again.run(&case, RunOptions::PLAIN).digest, outcome.digest, "{seed}");
         if let Verdict::Violated(violation) = outcome.verdict {
             rules.push(violation.rule);
         }
@@ -50,8 +50,8 @@ fn its_known_faults_are_found() {
 fn broken_by(file: &str, runs: u64) -> Vec<Violation> {
     let scenario = Scenario::from_toml(file).unwrap().of_system::<Replica<Raft>>();
     let mut world = World::<Replica<Raft>>::new();
-    let verdicts =
-        (0..runs).map(|seed| world.run(&scenario.random_case(Replica::<Raft>::NAME, &[], seed), false).verdict);
+    let verdicts = (0..runs)
+        .map(|seed| world.run(&scenario.random_case(Replica::<Raft>::NAME, &[], seed), RunOptions::PLAIN).verdict);
     verdicts.filter_map(|verdict| if let Verdict::Violated(it) = verdict { Some(it) } else { None }).collect()
 }
 

@@ -3,7 +3,7 @@
 use kimberlite::Kimberlite;
 use scenarios::Scenario;
 use sim::invariants::diagnosis;
-use sim::{Case, Observation, Verdict};
+use sim::{Case, Observation, RunOptions, Verdict};
 
 fn case(scenario: &str, seed: u64) -> Case {
     Scenario::find(scenario).expect("a scenario").of_system::<Kimberlite>().random_case("kimberlite", &[], seed)
@@ -45,7 +45,7 @@ fn each_cluster_of_a_scenario_is_one_that_the_crate_can_have() {
 fn baseline_passes() {
     let mut world = kimberlite::world();
     for seed in 1..=5 {
-        assert_eq!(world.run(&case("baseline", seed), None, false).verdict, Verdict::Passed);
+        assert_eq!(world.run(&case("baseline", seed), RunOptions::PLAIN).verdict, Verdict::Passed);
     }
 }
 
@@ -68,9 +68,9 @@ fn findings_are_caught_at_their_steps() {
         ("reconfig_add_replicas", "commits a change of the members and keeps the old ones", "Commit while normal"),
     ] {
         let shows_it = |seed| {
-            let outcome = world.run(&case(scenario, seed), None, false);
+            let outcome = world.run(&case(scenario, seed), RunOptions::PLAIN);
             matches!(outcome.verdict, Verdict::Violated(violation) if diagnosis::split(violation.rule).0 == rule)
-                && world.trace().wrong_step().is_some_and(|wrong| wrong.to_string() == step)
+                && outcome.step.is_some_and(|wrong| wrong.to_string() == step)
         };
         assert!((1..=40).any(shows_it), "{rule}");
     }
@@ -80,7 +80,7 @@ fn findings_are_caught_at_their_steps() {
 fn the_crates_own_marks_are_properties_of_a_run() {
     let mut world = kimberlite::world();
     let reaches_it = |seed| {
-        world.run(&case("swizzle_clogging", seed), None, false);
+        world.run(&case("swizzle_clogging", seed), RunOptions::PLAIN);
         world.properties().iter().any(|met| met.reached && met.property.message == "mark vsr.view_change_initiated")
     };
     assert!((1..=10).any(reaches_it));
@@ -89,7 +89,7 @@ fn the_crates_own_marks_are_properties_of_a_run() {
 #[test]
 fn only_the_system_with_the_kernel_has_commands_of_tenants_and_state_hashes() {
     let hashes = |mut world: Box<dyn sim::Runner>| {
-        assert_eq!(world.run(&case("baseline", 1), None, true).verdict, Verdict::Passed);
+        assert_eq!(world.run(&case("baseline", 1), RunOptions::RECORDED).verdict, Verdict::Passed);
         let count =
             |is_it: fn(&Observation) -> bool| world.trace().recorded().iter().filter(|it| is_it(&it.what)).count();
         let commands = count(|it| matches!(it, Observation::Executed { operation: None, .. }));

@@ -6,7 +6,7 @@ extern crate api as vopr;
 use scenarios::Scenario;
 use sim::base::time::MILLISECOND;
 use sim::plan::{Target, Trigger};
-use sim::{Action, ActionKind, Mark, Outcome, System, Verdict, When, World};
+use sim::{Action, ActionKind, Mark, Outcome, RunOptions, System, Verdict, When, World};
 
 /// The adapter, with another runtime.
 #[path = "../src/content.rs"]
@@ -51,7 +51,7 @@ fn run(scenario: &str, seed: u64) -> Outcome {
         let when = When::After { watch: Trigger::Appended, replica: None, count: 20, delay: 0 };
         case.actions.push(Action { when, what: ActionKind::Crash { target: Target::Subject, down: MILLISECOND } });
     }
-    hermetic::run(seed, || World::<OpenRaft>::new().run(&case, false))
+    hermetic::run(seed, || World::<OpenRaft>::new().run(&case, RunOptions::PLAIN))
 }
 
 #[test]

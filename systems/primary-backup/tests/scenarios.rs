@@ -4,7 +4,7 @@
 use primary_backup::PrimaryBackup;
 use scenarios::{Scenario, ScenarioType};
 use sim::observers::coverage::REGIONS;
-use sim::{Bug, PropertyKind, System, Verdict, Violation, World};
+use sim::{Bug, PropertyKind, RunOptions, System, Verdict, Violation, World};
 
 const SEEDS: u64 = 200;
 
@@ -21,7 +21,7 @@ fn the_correct_protocol_passes() {
         count += 1;
         let mut passed = 0;
         for seed in 0..SEEDS {
-            let outcome = world.run(&scenario.random_case(PrimaryBackup::NAME, &[], seed), false);
+            let outcome = world.run(&scenario.random_case(PrimaryBackup::NAME, &[], seed), RunOptions::PLAIN);
             assert!(
                 !matches!(outcome.verdict, Verdict::Violated(_)),
                 "{} {seed}: {:?}",
@@ -40,7 +40,7 @@ fn violation(bug: &Bug) -> Violation {
     let mut world = World::<PrimaryBackup>::new();
     let scenario = ScenarioType::from_name(bug.scenarios[0]).expect("a scenario").create_scenario();
     let case = |seed| scenario.random_case(PrimaryBackup::NAME, &[bug.name.to_string()], seed);
-    let violations = (0..SEEDS).find_map(|seed| match world.run(&case(seed), false).verdict {
+    let violations = (0..SEEDS).find_map(|seed| match world.run(&case(seed), RunOptions::PLAIN).verdict {
         Verdict::Violated(violation) => Some(violation),
         _ => None,
     });
@@ -77,7 +77,7 @@ fn runs_say_which_properties_they_reached() {
     let (mut always, mut sometimes, mut slots) = (0, 0, 0);
     for seed in 0..SEEDS {
         let scenario = ScenarioType::CrashDuringCommit.create_scenario();
-        world.run(&scenario.random_case(PrimaryBackup::NAME, &[], seed), false);
+        world.run(&scenario.random_case(PrimaryBackup::NAME, &[], seed), RunOptions::PLAIN);
         let reached = |kind| world.properties().iter().any(|met| met.property.kind == kind && met.reached);
         always += u64::from(reached(PropertyKind::Always));
         sometimes += u64::from(reached(PropertyKind::Sometimes));

@@ -2,7 +2,7 @@
 
 use scenarios::{Draw, Scenario, ScenarioType};
 use sim::plan::{RECORD_BYTES, codec};
-use sim::{System, Verdict, World};
+use sim::{RunOptions, System, Verdict, World};
 use textbook_raft::TextbookRaft;
 
 /// The runs of each scenario.
@@ -21,7 +21,7 @@ fn no_invariant_is_broken() {
         let mut vacuous = 0;
         for seed in 0..RUNS {
             let case = scenario.random_case(TextbookRaft::NAME, &[], seed);
-            match world.run(&case, false).verdict {
+            match world.run(&case, RunOptions::PLAIN).verdict {
                 Verdict::Violated(violation) => broken.push(format!("{} {seed}: {violation:?}", scenario.name)),
                 Verdict::Vacuous(_) => vacuous += 1,
                 Verdict::Passed => {}
@@ -46,7 +46,7 @@ fn bugs_are_caught_in_their_scenarios() {
                 ScenarioType::from_name(name).expect("a scenario").create_scenario().of_system::<TextbookRaft>();
             let caught = (0..200).any(|seed| {
                 let case = scenario.random_case(TextbookRaft::NAME, &[bug.name.to_string()], seed);
-                let verdict = world.run(&case, false).verdict;
+                let verdict = world.run(&case, RunOptions::PLAIN).verdict;
                 matches!(verdict, Verdict::Violated(violation) if bug.caught_by.contains(&violation.invariant))
             });
             assert!(caught, "{} is not caught by {name}", bug.name);
@@ -68,7 +68,7 @@ fn bugs_of_a_small_cluster_are_caught_by_random_plans() {
             let mut draw = Draw::new(seed, "input");
             let input: Vec<u8> = (0..12 * RECORD_BYTES).map(|_| draw.below(256) as u8).collect();
             let mut run = |bugs: &[String]| {
-                world.run(&scenario.planned_case(TextbookRaft::NAME, bugs, &codec::decode(&input)), false).verdict
+                world.run(&scenario.planned_case(TextbookRaft::NAME, bugs, &codec::decode(&input)), RunOptions::PLAIN).verdict
             };
             matches!(run(&[name.to_string()]), Verdict::Violated(violation) if bug.caught_by.contains(&violation.invariant))
                 && !matches!(run(&[]), Verdict::Violated(_))
@@ -100,8 +100,9 @@ timeout = "90ms"
 "#;
     let scenario = Scenario::from_toml(text).expect("a scenario").of_system::<TextbookRaft>();
     for seed in [5_682_559_737_882_431_504, 7_848_209_598_300_273_141] {
-        let verdict =
-            World::<TextbookRaft>::new().run(&scenario.random_case(TextbookRaft::NAME, &[], seed), false).verdict;
+        let verdict = World::<TextbookRaft>::new()
+            .run(&scenario.random_case(TextbookRaft::NAME, &[], seed), RunOptions::PLAIN)
+            .verdict;
         assert!(matches!(&verdict, Verdict::Violated(it) if it.seen.contains("overloaded")), "{verdict:?}");
     }
 }

@@ -8,8 +8,8 @@ use sim::history::{Clients, NoAnswer};
 use sim::protocol::observation::kinds;
 use sim::workloads::named;
 use sim::{
-    Bug, Context, Invariant, MessageKind, OwnInvariant, Profile, ReplicaId, ReplicaSet, System, Verdict, Violation,
-    World,
+    Bug, Context, Invariant, MessageKind, OwnInvariant, Profile, ReplicaId, ReplicaSet, RunOptions, System, Verdict,
+    Violation, World,
 };
 use textbook_raft::library::Replica;
 
@@ -100,7 +100,7 @@ fn a_correct_raft_passes_under_each_workload_and_each_kind_of_client() {
             let (mut world, mut counts) = (World::<S>::new(), [0, 0]);
             for scenario in Scenario::all().map(Scenario::of_system::<S>) {
                 for seed in (0..4).filter(|_| scenario.not_applicable::<S>().is_none()) {
-                    let verdict = world.run(&scenario.random_case(S::NAME, &[], seed), false).verdict;
+                    let verdict = world.run(&scenario.random_case(S::NAME, &[], seed), RunOptions::PLAIN).verdict;
                     let place = format!("{name}, {no_answer:?}, {} with seed {seed}", scenario.name);
                     assert!(!matches!(verdict, Verdict::Violated(_)), "{place}: {verdict:?}");
                     counts[usize::from(verdict == Verdict::Passed)] += 1;
@@ -118,8 +118,11 @@ fn a_library_has_invariants_of_its_own() {
     // One run stays below this limit, and all runs together do not.
     COMMITS_MAX.set(2_000);
     let mut world = World::<S>::new();
-    assert!((0..30).all(|_| world.run(&case, false).verdict == Verdict::Passed), "each run has a fresh invariant");
+    assert!(
+        (0..30).all(|_| world.run(&case, RunOptions::PLAIN).verdict == Verdict::Passed),
+        "each run has a fresh invariant"
+    );
     COMMITS_MAX.set(3);
-    let verdict = World::<S>::new().run(&case, false).verdict;
+    let verdict = World::<S>::new().run(&case, RunOptions::PLAIN).verdict;
     assert!(matches!(&verdict, Verdict::Violated(it) if it.invariant == "few_commits"), "{verdict:?}");
 }

@@ -3,7 +3,7 @@
 
 use scenarios::{Draw, Scenario, ScenarioType};
 use sim::base::time::MILLISECOND;
-use sim::{Action, ActionKind, Branch, Case, Observation, Onward, Plan, Verdict, When, World};
+use sim::{Action, ActionKind, Branch, Case, Observation, Onward, Plan, RunOptions, Verdict, When, World};
 use vsr::Vsr;
 
 /// How many plans of each scenario are branched off from.
@@ -55,7 +55,7 @@ fn a_run_that_continues_from_a_snapshot_is_the_whole_run() {
                         .push(Action { when: When::At(draw.below(scenario.config.heal_at)), what: ActionKind::Heal });
                 }
                 let case = case(&scenario, seed, &actions);
-                let (outcome, expected) = (world.run(&case, false), whole.run(&case, false));
+                let (outcome, expected) = (world.run(&case, RunOptions::PLAIN), whole.run(&case, RunOptions::PLAIN));
                 assert_eq!(outcome, expected, "{} with seed {seed}: {:?}", scenario.name, case.actions);
                 assert_eq!(world.coverage().reached(), whole.coverage().reached(), "{}", scenario.name);
                 assert_eq!(world.outcomes().actions(), whole.outcomes().actions(), "{}", scenario.name);
@@ -77,13 +77,13 @@ fn the_continuations_of_a_bisection_begin_at_a_snapshot() {
     world.keep_snapshots(2, usize::MAX);
     for seed in 0..plans() {
         let case = scenario.random_case("vsr", &[], seed.into());
-        let events = whole.run(&case, false).events;
+        let events = whole.run(&case, RunOptions::PLAIN).events;
         for after in [0, 1, 20, events / 2, events / 4, events / 2 + 3, events - 1] {
             for onward in [Onward::Planless, Onward::Reseeded(1), Onward::Reseeded(2)] {
                 let branch = Some(Branch { after, onward });
                 assert_eq!(
-                    world.run_branch(&case, branch, false),
-                    whole.run_branch(&case, branch, false),
+                    world.run(&case, RunOptions { branch, ..RunOptions::PLAIN }),
+                    whole.run(&case, RunOptions { branch, ..RunOptions::PLAIN }),
                     "{branch:?}"
                 );
             }
@@ -104,7 +104,7 @@ fn actions_behind_a_branch_wait_for_it() {
     let branch = Action { when: When::At(at), what: ActionKind::Branch { draws: 0 } };
     let mut digests = [vec![branch, crash(at)], vec![branch, crash(0)]].map(|actions| {
         let mut world = World::<Vsr>::new();
-        world.run(&case(&scenario, 1, &actions), false).digest
+        world.run(&case(&scenario, 1, &actions), RunOptions::PLAIN).digest
     });
     digests.sort_unstable();
     assert_eq!(digests[0], digests[1]);
@@ -118,7 +118,7 @@ fn a_run_with_many_branches_does_not_displace_the_snapshot_of_another() {
     let mut world = World::<Vsr>::new();
     world.keep_snapshots(2, usize::MAX);
     for seed in [1, 2, 1] {
-        world.run(&case(&scenario, seed, &branches), false);
+        world.run(&case(&scenario, seed, &branches), RunOptions::PLAIN);
     }
     assert!(world.resumed() > 0);
 }
@@ -136,7 +136,7 @@ fn snapshots_are_bounded_in_bytes() {
             let mut case = case(&scenario, *seed, &[branch]);
             (case.config.cluster.request_bytes_max, case.config.workload.request_bytes) =
                 (request_bytes, request_bytes);
-            world.run(&case, false);
+            world.run(&case, RunOptions::PLAIN);
         }
         world.resumed() > 0
     };
@@ -156,7 +156,7 @@ fn an_early_heal_phase_ends_the_workload_and_is_no_violation_in_any_scenario() {
         for seed in 0..plans() {
             let at = Draw::new(seed.into(), scenario.name).below(scenario.config.heal_at / 2);
             let heal = Action { when: When::At(at), what: ActionKind::Heal };
-            let verdict = world.run(&case(&scenario, 2 * seed, &[heal]), true).verdict;
+            let verdict = world.run(&case(&scenario, 2 * seed, &[heal]), RunOptions::RECORDED).verdict;
             assert!(!matches!(verdict, Verdict::Violated(_)), "{} with seed {seed}: {verdict:?}", scenario.name);
             let mut rest = world.trace().recorded().iter().skip_while(|seen| seen.what != Observation::Healed);
             assert_eq!(rest.next().map(|healed| healed.at), Some(at));

@@ -1,11 +1,11 @@
 //! Situations that random runs hardly reach.
 
 use scenarios::Scenario;
-use sim::When;
 use sim::base::time::MILLISECOND;
 use sim::config::spec::Cluster;
 use sim::plan::round::{Group, Round};
 use sim::plan::{Target, Trigger};
+use sim::{RunOptions, When};
 
 use sim::{
     Action, ActionKind, Case, Config, Field, How, Lie, MessageKind, Observation, ReplicaId, ReplicaSet, Verdict, World,
@@ -76,9 +76,9 @@ fn passes(config: &Config, actions: &[Action], is_reached: impl Fn(Observation) 
             actions: actions.to_vec(),
             bugs: Vec::new(),
             marks: Vec::new(),
-            ignored: Vec::new(),
+            ..Case::default()
         };
-        assert_eq!(world.run(&case, true).verdict, Verdict::Passed, "seed {seed}");
+        assert_eq!(world.run(&case, RunOptions::RECORDED).verdict, Verdict::Passed, "seed {seed}");
         was_reached |= world.trace().recorded().iter().any(|seen| is_reached(seen.what));
     }
     assert!(was_reached, "no run reaches the situation");
@@ -95,7 +95,7 @@ fn a_primary_at_which_nothing_waits_follows_the_votes_for_a_later_view() {
     for text in [file.into(), without("sessions_max"), without("commit_stall_timeout")] {
         let scenario = Scenario::from_toml(&text).expect("a scenario");
         for seed in 1..=RUNS {
-            let verdict = world.run(&scenario.random_case("vsr", &[], seed), false).verdict;
+            let verdict = world.run(&scenario.random_case("vsr", &[], seed), RunOptions::PLAIN).verdict;
             assert_eq!(verdict, Verdict::Passed, "seed {seed}\n{text}");
         }
     }

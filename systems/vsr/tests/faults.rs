@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use scenarios::{Draw, Scenario, ScenarioType};
 use sim::plan::codec::each_kind;
 use sim::protocol::fault::Fault;
-use sim::{Action, Observation, Plan, Seen, When, World};
+use sim::{Action, Observation, Plan, RunOptions, Seen, When, World};
 use vsr::Vsr;
 
 /// So many runs of each scenario that allows a fault.
@@ -16,7 +16,7 @@ const SEEDS: u32 = 60;
 fn happened(world: &mut World<Vsr>, scenario: &Scenario, seed: u32, action: Option<Action>) -> Vec<Seen> {
     let mut case = scenario.planned_case("vsr", &[], &Plan { bare: true, seed, ..Plan::default() });
     case.actions.extend(action);
-    world.run(&case, true);
+    world.run(&case, RunOptions::RECORDED);
     let before = world.trace().recorded().iter().take_while(|seen| seen.what != Observation::Healed);
     let about_the_fault = |what: &Observation| {
         matches!(what, Observation::Injected { .. } | Observation::Skipped { .. } | Observation::Conditions { .. })

@@ -6,7 +6,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use scenarios::ScenarioType;
 use sim::base::time::SECOND;
 use sim::protocol::lie::LieRule;
-use sim::{Action, ActionKind, Field, How, Lie, MessageKind, Observation, ReplicaSet, Verdict, When, World};
+use sim::{
+    Action, ActionKind, Field, How, Lie, MessageKind, Observation, ReplicaSet, RunOptions, Verdict, When, World,
+};
 use vsr::Vsr;
 
 /// So many runs of each scenario that allows a lie.
@@ -27,7 +29,7 @@ fn is_told((kind, field, how): LieRule, world: &mut World<Vsr>) -> bool {
             // Before the scenario's own lies, which may be needed for this one to make sense.
             case.actions.insert(0, Action { when: When::At(0), what: ActionKind::Lie(lie) });
             case.actions.truncate(sim::plan::ACTIONS_MAX);
-            world.run(&case, true);
+            world.run(&case, RunOptions::RECORDED);
             let told = |what: Observation| {
                 matches!(what, Observation::Lied { kind: k, field: f, how: h, .. } if (k, f, h) == (kind, field, how))
             };
@@ -60,9 +62,9 @@ fn a_liar_that_leads_in_silence_is_replaced() {
     (case.liars, case.marks) = (ReplicaSet(1), Vec::new());
     case.actions = (0..6).flat_map(|half| silence(half * SECOND / 2)).collect();
     let mut world = World::<Vsr>::new();
-    assert_eq!(world.run(&case, false).verdict, Verdict::Passed);
+    assert_eq!(world.run(&case, RunOptions::PLAIN).verdict, Verdict::Passed);
     case.bugs.push("commit-stall-ignored".to_owned());
-    let verdict = world.run(&case, false).verdict;
+    let verdict = world.run(&case, RunOptions::PLAIN).verdict;
     assert!(matches!(&verdict, Verdict::Violated(it) if it.invariant == "availability"), "{verdict:?}");
 }
 
@@ -74,7 +76,7 @@ fn a_primary_with_a_twin_gives_different_entries_to_different_replicas() {
     let what = ActionKind::Twins { side: ReplicaSet(0b1110), duration: SECOND };
     case.actions = vec![Action { when: When::At(SECOND / 10), what }];
     let mut world = World::<Vsr>::new();
-    assert_eq!(world.run(&case, true).verdict, Verdict::Passed);
+    assert_eq!(world.run(&case, RunOptions::RECORDED).verdict, Verdict::Passed);
     let mut first = BTreeMap::new();
     let appended = world.trace().recorded().iter().filter_map(|seen| match seen.what {
         Observation::Appended { op, view, entry, .. } => Some(((view, op), entry)),
@@ -92,8 +94,8 @@ fn a_certificate_with_a_damaged_signature_proves_nothing() {
     (case.liars, case.marks) = (ReplicaSet(1), Vec::new());
     case.actions = vec![Action { when: When::At(0), what: ActionKind::Lie(lie) }];
     let mut world = World::<Vsr>::new();
-    assert_eq!(world.run(&case, false).verdict, Verdict::Passed);
+    assert_eq!(world.run(&case, RunOptions::PLAIN).verdict, Verdict::Passed);
     case.bugs.push("certificate-unchecked".to_owned());
-    let verdict = world.run(&case, false).verdict;
+    let verdict = world.run(&case, RunOptions::PLAIN).verdict;
     assert!(matches!(&verdict, Verdict::Violated(it) if it.rule == "a spoiled proof is accepted"), "{verdict:?}");
 }

@@ -3,7 +3,8 @@
 use sim::base::time::MILLISECOND;
 use sim::plan::Target;
 use sim::{
-    Action, ActionKind, Case, ClientId, Config, Observation, ReplicaId, ReplicaSet, Verdict, Violation, When, World,
+    Action, ActionKind, Case, ClientId, Config, Observation, ReplicaId, ReplicaSet, RunOptions, Verdict, Violation,
+    When, World,
 };
 use vsr::Vsr;
 
@@ -37,9 +38,9 @@ fn violations(bugs: &[&str]) -> Vec<Violation> {
             actions,
             bugs: bugs.iter().map(ToString::to_string).collect(),
             marks: Vec::new(),
-            ignored: Vec::new(),
+            ..Case::default()
         };
-        let outcome = world.run(&case, true);
+        let outcome = world.run(&case, RunOptions::RECORDED);
         let lost = world.trace().recorded().iter().any(|seen| matches!(seen.what, Observation::Damaged { .. }));
         assert!(lost, "seed {seed}: nothing was lost");
         if let Verdict::Violated(violation) = outcome.verdict {

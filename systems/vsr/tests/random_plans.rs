@@ -1,7 +1,7 @@
 //! The reference protocol under random plans: random bytes, decoded like a fuzzer's. Nothing that is owed may break,
 //! and the cluster has to answer every request after it has healed.
 
-use sim::{Action, Case, Config, ReplicaSet, Verdict, World};
+use sim::{Action, Case, Config, ReplicaSet, RunOptions, Verdict, World};
 use vsr::Vsr;
 
 /// A random number generator (splitmix64).
@@ -46,9 +46,9 @@ fn check(config: &Config, seeds: std::ops::Range<u64>) {
             actions: actions(seed),
             bugs: Vec::new(),
             marks: Vec::new(),
-            ignored: Vec::new(),
+            ..Case::default()
         };
-        let outcome = world.run(&case, false);
+        let outcome = world.run(&case, RunOptions::PLAIN);
         assert_eq!(outcome.verdict, Verdict::Passed, "seed {seed}: {:#?}", case.actions);
     }
 }

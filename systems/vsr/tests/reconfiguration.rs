@@ -3,8 +3,8 @@
 use sim::base::time::{MILLISECOND, SECOND};
 use sim::plan::Target;
 use sim::{
-    Action, ActionKind, Case, Config, Observation as O, RejectReason, ReplicaId, ReplicaSet, Seen, Trigger, Verdict,
-    When, Who, World,
+    Action, ActionKind, Case, Config, Observation as O, RejectReason, ReplicaId, ReplicaSet, RunOptions, Seen, Trigger,
+    Verdict, When, Who, World,
 };
 use vsr::Vsr;
 
@@ -26,10 +26,10 @@ fn run(replicas: u8, members: u8, actions: Vec<Action>) -> Vec<Seen> {
         actions,
         bugs: Vec::new(),
         marks: Vec::new(),
-        ignored: Vec::new(),
+        ..Case::default()
     };
     let mut world = World::<Vsr>::new();
-    let outcome = world.run(&case, true);
+    let outcome = world.run(&case, RunOptions::RECORDED);
     assert_eq!(outcome.verdict, Verdict::Passed);
     world.trace().recorded().to_vec()
 }

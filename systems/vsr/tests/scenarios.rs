@@ -5,7 +5,7 @@
 
 use scenarios::{Draw, Scenario, ScenarioType};
 use sim::plan::codec::decode;
-use sim::{Case, Verdict, World};
+use sim::{Case, RunOptions, Verdict, World};
 use vsr::Vsr;
 
 /// Runs these cases of every scenario, seed by seed, so that a fault which one scenario shows is found soon. Returns the share
@@ -16,7 +16,7 @@ fn run(seeds: u64, case: impl Fn(&Scenario, u64) -> Case) -> Vec<(&'static str, 
     let mut vacuous = vec![0; scenarios.len()];
     for seed in 1..=seeds {
         for (scenario, vacuous) in scenarios.iter().zip(&mut vacuous) {
-            match world.run(&case(scenario, seed), false).verdict {
+            match world.run(&case(scenario, seed), RunOptions::PLAIN).verdict {
                 Verdict::Passed => {}
                 Verdict::Vacuous(_) => *vacuous += 1,
                 Verdict::Violated(violation) => panic!("{} {seed}: {violation:?}", scenario.name),

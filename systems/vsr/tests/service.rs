@@ -3,9 +3,9 @@
 
 use expect_test::expect;
 use scenarios::ScenarioType;
-use sim::World;
 use sim::base::time::MICROSECOND;
 use sim::observers::service::Service;
+use sim::{RunOptions, World};
 use vsr::Vsr;
 
 /// Requests per second, and the median latency, the 99th percentile and the median longest outage in milliseconds.
@@ -13,7 +13,7 @@ fn service(name: &str) -> String {
     let scenario = ScenarioType::from_name(name).expect("a scenario").create_scenario();
     let (mut world, mut service) = (World::<Vsr>::new(), Service::default());
     for seed in 0..200 {
-        service.merge(&world.run(&scenario.random_case("vsr", &[], seed), false).service);
+        service.merge(&world.run(&scenario.random_case("vsr", &[], seed), RunOptions::PLAIN).service);
     }
     let Service { latencies, outages, .. } = &service;
     let times = [latencies.percentile(50), latencies.percentile(99), outages.percentile(50)];

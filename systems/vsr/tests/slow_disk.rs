@@ -2,7 +2,7 @@
 
 use scenarios::ScenarioType;
 use sim::world::case::Verdict;
-use sim::{Plan, World};
+use sim::{Plan, RunOptions, World};
 use vsr::Vsr;
 
 /// In how many of 100 runs the bug is found, with the faults of the scenario or without any.
@@ -12,7 +12,7 @@ fn found(bare: bool) -> usize {
     let mut violated = |seed| {
         let plan = Plan { bare, seed, ..Plan::default() };
         let case = scenario.planned_case("vsr", &["slow-sync-trusted".to_string()], &plan);
-        matches!(world.run(&case, false).verdict, Verdict::Violated(_))
+        matches!(world.run(&case, RunOptions::PLAIN).verdict, Verdict::Violated(_))
     };
     (0..100).filter(|seed| violated(*seed)).count()
 }

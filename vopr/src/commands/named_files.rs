@@ -5,19 +5,12 @@ use std::path::{Path, PathBuf};
 use crate::suites::Suites;
 use engine::base::error::Error;
 use engine::base::format;
-use engine::execute::replay::recheck::Recorded;
 use engine::search::input_paths;
-use engine::stored::kmb::{KmbError, KmbFile, ReadError, read_bounded};
+use engine::stored::kmb::{Failure, KmbError, ReadError};
 
 /// Reads the failure file that the user named.
-pub(crate) fn read_kmb(path: &Path) -> Result<KmbFile, Error> {
-    read_recorded(path).map(|(kmb, _)| kmb)
-}
-
-/// The same, with the notes for a replay.
-pub(crate) fn read_recorded(path: &Path) -> Result<(KmbFile, Recorded), Error> {
-    let bytes = read_bounded(path).map_err(ReadError::Io);
-    bytes.and_then(|bytes| Recorded::decode(&bytes).map_err(ReadError::Content)).map_err(|error| match error {
+pub(crate) fn read_kmb(path: &Path) -> Result<Failure, Error> {
+    Failure::read(path).map_err(|error| match error {
         ReadError::Io(error) => Error::io("read", path, &error, "check the path"),
         ReadError::Content(KmbError::NotAKmb) if let Some(target) = input_paths::target_of(path) => {
             let (name, target, replay) = (format::path(path), format::printable(&target), format::replay(path));

@@ -15,7 +15,7 @@ use engine::base::error::Error;
 use engine::base::suite::Suite;
 use engine::base::{system_file, terminal, text};
 use engine::search::targets::{self, Target};
-use engine::stored::by_system::Owner;
+use engine::stored::kmb::Failure;
 use engine::systems::{SystemEntry, default_system};
 
 /// The names of scenarios or targets, by the place of their suite.
@@ -27,9 +27,9 @@ pub(super) fn by_files(line: &Line, suites: &Suites) -> Work {
     let places: Vec<_> = files.map(|file| (suites.of_file(&file), file)).collect();
     // A failure file is untrusted, so the cluster that it names is not run.
     if let Some((_, file)) = places.iter().find(|(place, _)| place.is_none())
-        && let Some(cluster) = Owner::of_failure(file).and_then(|owner| owner.cluster)
+        && let Some(cluster) = Failure::read_stored(file).ok().and_then(|it| it.cluster)
     {
-        let (file, cluster) = (text::path(file), text::printable(&cluster));
+        let (file, cluster) = (text::path(file), text::printable(&cluster.id.file));
         terminal::tell(&format!("note: {file} was found with the cluster file {cluster}"));
     }
     places.into_iter().map(|(place, _)| (place, BTreeSet::new())).collect()

@@ -12,7 +12,7 @@ use engine::base::verdict::{Check, Doubt};
 use engine::campaigns::finding::Smaller;
 use engine::search::fuzzing::campaign::{Campaign, Share, Summary};
 use engine::search::targets::Target;
-use engine::stored::kmb::Kmb;
+use engine::stored::kmb::Failure;
 use engine::stored::known::Known;
 use engine::systems::{SystemEntry, system_option};
 
@@ -55,7 +55,7 @@ impl<'a> Results<'a> {
 /// The smaller case that an earlier campaign left beside a finding.
 fn beside(file: &Path) -> Option<Smaller> {
     let smaller = file.with_extension("min.kmb");
-    let actions = |file: &Path| Kmb::read(file).ok().map(|kmb| kmb.case.actions.len());
+    let actions = |file: &Path| Failure::read(file).ok().map(|kmb| kmb.case.actions.len());
     Some(Smaller { actions: actions(&smaller)?, actions_before: actions(file)?, file: smaller })
 }
 

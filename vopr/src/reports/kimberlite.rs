@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use scenarios::Scenario;
 use serde::Serialize;
-use sim::Observation;
+use sim::{Observation, RunOptions};
 
 use crate::reports::scenario::{ScenarioReport, ScenarioVerdict};
 use crate::suites::kimberlite::is_server_named;
@@ -71,7 +71,7 @@ impl Coverage {
         for (scenario, report) in selection.iter().zip(reports).filter(|(_, report)| has_ended(report)) {
             for iteration in 0..report.tally.runs.min(SAMPLE) {
                 let case = exploration.case(scenario, seeds::of_iteration(exploration.seed, scenario.name, iteration));
-                engine.run(&case, true);
+                engine.run(&case, RunOptions::RECORDED);
                 let mut views = BTreeSet::new();
                 for seen in engine.recorded() {
                     match seen.what {

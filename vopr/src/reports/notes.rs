@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::fmt::Write;
 
 use scenarios::remarks::{EXCUSED_BY, REMARK};
-use sim::invariants::ignored::ONLY;
+use sim::invariants::check_filter::ONLY;
 use sim::invariants::needs::NextStep;
 
 use super::known::in_terms;

@@ -18,10 +18,9 @@ use engine::campaigns::causes::shape;
 use engine::campaigns::finding::Smaller;
 use engine::cases::cause::Cause;
 use engine::cases::violation::Violation;
-use engine::execute::replay::recheck::Recorded;
 use engine::execute::tally::Tally;
 use engine::search::fuzzing::campaign::{Campaign, Summary};
-use engine::stored::kmb::{Kmb, KmbFile};
+use engine::stored::kmb::Failure;
 use engine::systems::SYSTEMS;
 use engine::systems::Wording;
 
@@ -276,13 +275,14 @@ impl Found {
     /// no longer be read.
     pub fn saved(file: &Path, minimized: Option<&Smaller>) -> Option<Self> {
         let smallest = minimized.map_or(file, |smaller| &smaller.file);
-        let KmbFile { kmb: Kmb { case, expected, .. }, step, .. } = KmbFile::read(smallest).ok()?;
+        let failure = Failure::read(smallest).ok()?;
+        let (clock, Failure { case, expected, step, .. }) = (failure.clock(), failure);
         let replay = format::replay(smallest);
         Some(Found {
             actions_before: minimized.map(|smaller| smaller.actions_before),
             file: Some(smallest.to_path_buf()),
             original: minimized.map(|_| file.to_path_buf()),
-            ..Found::new(&case, Recorded::clock_in(smallest), expected?, step, replay)
+            ..Found::new(&case, clock, expected?, step, replay)
         })
     }
 }

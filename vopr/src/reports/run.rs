@@ -5,7 +5,7 @@ use std::path::Path;
 
 use clap::ValueEnum;
 use scenarios::Scenario;
-use sim::invariants::ignored::ONLY;
+use sim::invariants::check_filter::ONLY;
 
 use crate::reports::results::{Ending, Found, Own, Part, Results};
 use crate::reports::scenario::{self, DeathReport, FailureReport, ScenarioReport, ScenarioVerdict, VacuousRun};
@@ -20,6 +20,7 @@ use engine::process::subprocess::Limits;
 use engine::search::explore::Exploration;
 use engine::search::tolerance::Tolerance;
 use engine::systems::system_option;
+use sim::invariants::check_filter::CheckFilter;
 
 impl<'a> Results<'a> {
     /// The results of an exploration. `scenarios` are the reports of the first of the selected scenarios; there are fewer
@@ -83,7 +84,7 @@ fn part(exploration: &Exploration, limits: Limits, scenario: &Scenario, report: 
             let case = exploration.case(scenario, failure.seed.parse().ok()?);
             let mut replay = command(exploration, limits, scenario, &failure.seed);
             if failure.behind_known {
-                replay.push_str(&format::ignore_options(&[format!("{ONLY}{}", failure.cause())]));
+                replay.push_str(&format::ignore_options(&CheckFilter::of([format!("{ONLY}{}", failure.cause())])));
             }
             Some(Found::new(&case, Clock::of_case(&case), failure.violation.clone(), failure.step.clone(), replay))
         })
@@ -187,7 +188,7 @@ fn command(exploration: &Exploration, limits: Limits, scenario: &Scenario, seed:
         Some(file) => format!("--scenario-file {}", format::path_argument(&file.path)),
         None => format!("--scenario {}", scenario.name),
     };
-    let ignored = format::ignore_options(&exploration.ignored);
+    let ignored = format::ignore_options(&CheckFilter::of(&exploration.ignored));
     let classes = |classes: &Vec<FaultClass>| {
         let names = classes.iter().filter_map(|class| Some(class.to_possible_value()?.get_name().to_string()));
         format!(" --faults {}", names.collect::<Vec<_>>().join(","))

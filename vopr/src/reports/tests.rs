@@ -21,7 +21,7 @@ use engine::search::fuzzing::Death;
 use engine::search::fuzzing::campaign::{Campaign, Known, Share, Summary};
 use engine::search::targets::Target;
 use engine::search::tolerance::Tolerance;
-use engine::stored::kmb::KmbFile;
+use engine::stored::kmb::Failure;
 
 /// A result with four parts: failed with one finding, passed, skipped, died.
 fn results() -> Results<'static> {
@@ -120,7 +120,7 @@ fn a_single_undecided_history_is_named_in_every_report() {
 /// Other programs read these names, and some read them in this order.
 #[test]
 fn the_json_of_a_run_is_pinned() {
-    let violation = KmbFile::read(&regression()).unwrap().kmb.expected.unwrap();
+    let violation = Failure::read(&regression()).unwrap().expected.unwrap();
     let (seed, digest) = ("7".to_string(), "00".to_string());
     let minimized = Some(Smaller { file: "b".into(), actions: 1, actions_before: 2 });
     let failure = FailureReport {
@@ -217,7 +217,7 @@ fn sarif_has_a_rule_for_each_invariant_and_a_result_for_each_finding() {
     let index = result["ruleIndex"].as_u64().unwrap() as usize;
     assert_eq!(rules[index]["id"], result["ruleId"]);
     assert_eq!((&result["level"], &result["kind"]), (&"error".into(), &"fail".into()));
-    let id = KmbFile::read(&regression()).unwrap().cause().unwrap().id();
+    let id = Failure::read(&regression()).unwrap().cause().unwrap().id();
     let location = &result["locations"][0]["physicalLocation"]["artifactLocation"]["uri"];
     assert!(
         location.as_str().is_some_and(|uri| uri.starts_with("file:///") && uri.ends_with(&format!("/causes/{id}.kmb")))

@@ -17,7 +17,7 @@ use engine::base::project::Project;
 use engine::base::suite::Suite;
 use engine::base::system_file;
 use engine::search::targets;
-use engine::stored::by_system::Owner;
+use engine::stored::kmb::Failure;
 use engine::systems::default_system;
 
 pub(crate) struct Suites {
@@ -70,19 +70,16 @@ impl Suites {
     /// two alike. The file only chooses among the project's own systems.
     pub fn of_file(&self, file: &Path) -> Option<usize> {
         // A pipe can be read only once.
-        let Some(owner) = file.canonicalize().ok().filter(|it| it.is_file()).and_then(|it| Owner::of_failure(&it))
-        else {
+        let regular = file.canonicalize().ok().filter(|it| it.is_file());
+        let Some(Failure { case, cluster, .. }) = regular.and_then(|it| Failure::read_stored(&it).ok()) else {
             return Some(0);
         };
-        if owner.system != system_file::SYSTEM {
-            return self.all.iter().position(|suite| suite.system == owner.system).or(Some(0));
+        if case.system != system_file::SYSTEM {
+            return self.all.iter().position(|suite| suite.system == case.system).or(Some(0));
         }
-        // The project may have been in another folder, so paths are compared from their ends.
         let likeness = |suite: &Suite| {
             let own = Path::new(&suite.system).canonicalize().ok().filter(|_| system_file::is_one(&suite.system))?;
-            let Some(recorded) = &owner.cluster else { return Some(1) };
-            let parts = Path::new(recorded).iter().rev().zip(own.iter().rev());
-            Some(parts.take_while(|(one, other)| one == other).count())
+            Some(cluster.as_ref().map_or(1, |it| it.id.likeness(&own)))
         };
         let best = self.all.iter().filter_map(likeness).max().filter(|best| *best > 0)?;
         let mut places = (0..self.all.len()).filter(|place| likeness(&self.all[*place]) == Some(best));

@@ -2,7 +2,7 @@
 
 use crate::tui::list::List;
 use engine::base::format;
-use engine::campaigns::data_dir::{Directory, Failure};
+use engine::campaigns::data_dir::{Directory, ListedFailure};
 
 /// A row of the list.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -53,7 +53,7 @@ impl Failures {
     }
 
     /// The failure of the selected row; for a cause, its smallest failure.
-    pub fn failure<'a>(&self, data: &'a Directory) -> Option<&'a Failure> {
+    pub fn failure<'a>(&self, data: &'a Directory) -> Option<&'a ListedFailure> {
         match self.rows.get(self.list.at)? {
             Row::Cause { smallest, .. } => data.failures.get(*smallest),
             Row::Failure(number) => data.failures.get(*number),

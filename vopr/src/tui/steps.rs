@@ -12,17 +12,17 @@ use std::sync::mpsc::{Receiver, channel};
 use serde::{Deserialize, Serialize};
 use sim::observers::cluster_view::{ClusterView, ReplicaView};
 use sim::protocol::reason::Status;
-use sim::{Observation, Verdict, Who};
+use sim::{Observation, RunOptions, Verdict, Who};
 
 use engine::base::clock::Clock;
 use engine::base::error::Error;
 use engine::base::{format, printed};
-use engine::cases::cause::Stepped;
 use engine::cases::observed::with_all_replicas;
 use engine::process::report::report_on;
-use engine::stored::kmb::KmbFile;
+use engine::stored::kmb::Failure;
 use engine::systems::Engine;
 use engine::systems::lines::{RunLine, run_lines};
+use sim::Outcome;
 
 /// The number of steps that are kept. Of a longer run, these are the last ones.
 const STEPS_MAX: usize = 200_000;
@@ -140,10 +140,10 @@ pub struct Recording {
 
 impl Recording {
     /// Runs a case and records it.
-    pub fn of(kmb: &KmbFile) -> Result<Recording, Error> {
+    pub fn of(kmb: &Failure) -> Result<Recording, Error> {
         let mut engine = Engine::for_case(&kmb.case)?;
         let has_logs = engine.system().is_described();
-        let mut run = || engine.run_with_step(&kmb.case, true);
+        let mut run = || engine.run(&kmb.case, RunOptions::RECORDED);
         let outcome = if has_logs { printed::recorded(run)? } else { run() };
         let mut shadow = ClusterView::default();
         shadow.reset(&with_all_replicas(&kmb.case, engine.recorded()).config, kmb.case.liars);
@@ -226,7 +226,7 @@ impl Recording {
     }
 }
 
-fn comparison(kmb: &KmbFile, outcome: &Stepped) -> &'static str {
+fn comparison(kmb: &Failure, outcome: &Outcome) -> &'static str {
     match (&kmb.expected, &outcome.verdict) {
         (Some(_), _) if kmb.is_reproduced_by(outcome) => {
             if kmb.digest == Some(outcome.digest) {
@@ -350,7 +350,7 @@ mod tests {
     #[test]
     fn a_regression_is_recorded_with_its_violation_and_the_states_of_the_end() {
         let file = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../corpus/regressions/view-led-twice.kmb");
-        let kmb = KmbFile::read(&file).unwrap();
+        let kmb = Failure::read(&file).unwrap();
         let recording = Recording::of(&kmb).unwrap();
         let bytes = serde_json::to_vec(&recording).unwrap();
         assert_eq!(serde_json::from_slice::<Recording>(&bytes).unwrap(), recording);

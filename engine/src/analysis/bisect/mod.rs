@@ -22,7 +22,7 @@ use std::ops::Range;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use serde::Serialize;
-use sim::{Begun, Branch, Case, Onward, Seen};
+use sim::{Begun, Branch, Case, Onward, RunOptions, Seen};
 
 use crate::base::error::Error;
 use crate::base::terminal::{DOUBTFUL, count, styled, tell};
@@ -94,7 +94,7 @@ impl Bisecter<'_> {
         let (pool, judged) = Pool::start(case, self.jobs, limits)?;
         let Some(violation) = judged.violation else { return Ok(Err(judged.ended)) };
         let mut engine = Engine::for_case(case)?;
-        engine.run(case, true);
+        engine.run(case, RunOptions::RECORDED);
         let (recorded, begun) = (engine.recorded().to_vec(), engine.outcomes().begun());
         let mut branches = Branches { pool, case, invariant: &violation.invariant, stop: self.stop, runs: 0, died: 0 };
         let prefix = branches.prefix(&begun)?;
@@ -191,7 +191,7 @@ mod tests {
         let bugs = ["skipped-fsync".to_string()];
         (0..200)
             .map(|seed| scenario.random_case("vsr", &bugs, seed))
-            .find(|case| matches!(engine.run(case, false).verdict, Verdict::Violated(_)))
+            .find(|case| matches!(engine.run(case, RunOptions::PLAIN).verdict, Verdict::Violated(_)))
             .expect("some seed finds the bug")
     }
 

@@ -188,6 +188,7 @@ fn remarks(notes: &[Note], last: u64) -> OfMachines {
 mod tests {
     use super::*;
     use scenarios::ScenarioType;
+    use sim::RunOptions;
     use sim::{MessageKind, Observation, ReplicaSet, Status, Who};
 
     #[test]
@@ -199,7 +200,7 @@ mod tests {
         case.actions =
             [ActionKind::Branch { draws: 1 }, crash, burst].map(|what| Action { when: When::At(1_000), what }).into();
         let mut engine = systems::Engine::new(systems::SystemEntry::find("vsr").unwrap());
-        let (at, event) = (case.config.heal_at, engine.run(&case, true).events);
+        let (at, event) = (case.config.heal_at, engine.run(&case, RunOptions::RECORDED).events);
         let (expected, seen) = (String::new(), String::new());
         let violation =
             Violation { invariant: "liveness", rule: "", at, event, replicas: ReplicaSet(0), expected, seen };

@@ -3,7 +3,6 @@
 
 use sim::history::{Described, Moment, Transcript};
 use sim::world::calls::MISFIT;
-use sim::world::input::stored_steps;
 use sim::{Case, Observation, ReplicaId, Seen};
 
 use crate::analysis::explain::{OPERATIONS_MAX, Step, phrase};
@@ -79,7 +78,7 @@ pub fn steps(
 
 /// Whether the case asks for few operations, as a minimized one does. Any of those may matter, so all are told.
 pub fn is_short(case: &Case, transcript: &Transcript) -> bool {
-    let asked = stored_steps(case).map_or(case.config.workload.requests as usize, |steps| steps.len());
+    let asked = case.steps.as_ref().map_or(case.config.workload.requests as usize, std::vec::Vec::len);
     asked <= OPERATIONS_MAX && transcript.calls.iter().filter(|call| !call.is_final).count() <= OPERATIONS_MAX
 }
 

@@ -9,10 +9,12 @@ mod traces;
 
 use std::io::{self, Write};
 
+use sim::RunOptions;
+
 use crate::analysis::timeline::build;
 use crate::base::error::Error;
 use crate::cases::observed::with_all_replicas;
-use crate::stored::kmb::Kmb;
+use crate::stored::kmb::Failure;
 use crate::systems::Engine;
 
 /// A format of another tool.
@@ -33,16 +35,16 @@ pub enum Tool {
 }
 
 /// Runs the case of a failure file, and returns the run in the format of `tool`.
-pub fn export(kmb: &Kmb, tool: Tool) -> Result<String, Error> {
+pub fn export(kmb: &Failure, tool: Tool) -> Result<String, Error> {
     let mut bytes = Vec::new();
     exporter(kmb, tool)?(&mut bytes).map_err(|error| Error::Internal(format!("no export: {error}")))?;
     Ok(String::from_utf8_lossy(&bytes).into_owned())
 }
 
 /// Runs the case of a failure file, and returns a function that writes the run in the format of `tool`.
-pub fn exporter(kmb: &Kmb, tool: Tool) -> Result<impl FnOnce(&mut dyn Write) -> io::Result<()>, Error> {
+pub fn exporter(kmb: &Failure, tool: Tool) -> Result<impl FnOnce(&mut dyn Write) -> io::Result<()>, Error> {
     let mut engine = Engine::for_case(&kmb.case)?;
-    let outcome = engine.run(&kmb.case, true);
+    let outcome = engine.run(&kmb.case, RunOptions::RECORDED);
     Ok(move |to: &mut dyn Write| {
         let text = match tool {
             Tool::Elle => match engine.calls().filter(|_| !histories::has_registers(engine.recorded())) {

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use scenarios::ScenarioType;
-use sim::{Answer, ClientId, Observation, Operation, OperationKind, Seen, Who};
+use sim::{Answer, ClientId, Observation, Operation, OperationKind, RunOptions, Seen, Who};
 
 use super::histories::elle;
 use crate::systems::{Engine, SYSTEMS};
@@ -75,7 +75,7 @@ fn a_stale_read_is_a_cycle() {
 }
 
 fn is_refused(engine: &mut Engine, kind: ScenarioType, bugs: &[String], seed: u64) -> bool {
-    engine.run(&kind.create_scenario().random_case("vsr", bugs, seed), true);
+    engine.run(&kind.create_scenario().random_case("vsr", bugs, seed), RunOptions::RECORDED);
     has_a_cycle(&elle(engine.recorded()))
 }
 

@@ -17,9 +17,7 @@ use std::time::{Duration, Instant};
 
 use scenarios::Draw;
 use sim::invariants::is_absence;
-use sim::world::input::encoding::without_failover;
-use sim::world::input::{RunInput, steps_of};
-use sim::{Case, Outcome};
+use sim::{Case, Outcome, RunOptions};
 
 use crate::base::error::Error;
 use crate::base::{exit, terminal, text};
@@ -163,7 +161,7 @@ impl Minimizer<'_> {
     /// If the case cannot be run.
     pub fn minimize(&mut self, case: &Case) -> Result<Option<Minimized>, Error> {
         let Ok(Shrunk { case, runs, minimal, .. }) = self.shrink(case, None)? else { return Ok(None) };
-        let outcome = Engine::for_case(&case)?.run(&case, false);
+        let outcome = Engine::for_case(&case)?.run(&case, RunOptions::PLAIN);
         Ok(Some(Minimized { case, outcome, runs: runs + 1, minimal }))
     }
 
@@ -184,16 +182,17 @@ impl Minimizer<'_> {
         // Steps that follow from the seed can be removed only once they are stored. Most systems never ask for one.
         let stepless = pool.map(1, |_, run| run(&steps::with_steps(case, &[]), None).map(Some))?;
         let takes_steps = stepless.into_iter().any(|(_, it)| (it.digest, &it.ended) != (best.digest, &best.ended));
-        let case = if takes_steps { steps::with_steps(case, &steps_of(case)) } else { case.clone() };
+        let case = if takes_steps { steps::with_steps(case, &case.given_steps()) } else { case.clone() };
         let strategy = self.strategy;
         let work = Work { minimizer: self, pool, best, runs: 2, events: 0, failed: None };
         let mut shrink = Shrink::new(case, strategy, work);
-        if RunInput::from(&shrink.best).ending.tests_failover {
-            shrink.keep(vec![without_failover(&shrink.best)]);
+        if shrink.best.tests_failover {
+            shrink.keep(vec![Case { tests_failover: false, ..shrink.best.clone() }]);
         }
-        for (_, entry) in RunInput::from(&shrink.best).servers.symptoms.iter() {
-            let ignored = shrink.best.ignored.iter().filter(|other| *other != entry).cloned().collect();
-            shrink.keep(vec![Case { ignored, ..shrink.best.clone() }]);
+        for (symptom, _) in shrink.best.servers.symptoms.iter() {
+            let mut fewer = shrink.best.clone();
+            fewer.servers.symptoms = fewer.servers.symptoms.iter().map(|it| it.0).filter(|it| *it != symptom).collect();
+            shrink.keep(vec![fewer]);
         }
         if takes_steps {
             shrink.pin_steps()?;
@@ -272,7 +271,7 @@ impl Shrink<Work<'_, '_>> {
         if is_wrong_answer && !SystemEntry::find(&self.best.system)?.is_described() {
             self.test.runs += 1;
             let mut engine = Engine::for_case(&self.best)?;
-            engine.run(&self.best, false);
+            engine.run(&self.best, RunOptions::PLAIN);
             self.keep(engine.step_feed().pinned().iter().map(|pinned| steps::with_steps(&self.best, pinned)).collect());
         }
         Ok(())
@@ -284,7 +283,7 @@ impl Shrink<Work<'_, '_>> {
         if self.test.best.violation.is_some() && rounds::are_in(&self.best) {
             self.test.runs += 1;
             let mut engine = Engine::for_case(&self.best)?;
-            engine.run(&self.best, true);
+            engine.run(&self.best, RunOptions::RECORDED);
             self.keep(rounds::pinned(&self.best, engine.outcomes()));
         }
         Ok(())
@@ -299,7 +298,7 @@ impl Shrink<Work<'_, '_>> {
         if self.test.best.violation.is_some() {
             self.test.runs += 1;
             let mut engine = Engine::for_case(&self.best)?;
-            engine.run(&self.best, true);
+            engine.run(&self.best, RunOptions::RECORDED);
             sources[0] = reductions::anchored(&self.best, engine.recorded());
         }
         Ok(!self.best.actions.is_empty() && self.keep_alike(&sources))
@@ -357,7 +356,7 @@ mod tests {
 
     /// What a case breaks.
     fn broken(engine: &mut Engine, case: &Case) -> Option<Cause> {
-        Cause::of(&engine.run_with_step(case, false))
+        Cause::of(&engine.run(case, RunOptions::PLAIN))
     }
 
     /// A case that breaks an invariant and has more actions than it needs.
@@ -417,12 +416,12 @@ mod tests {
         let mut fastened = 0;
         for seed in 0..20 {
             let case = scenario.random_case("vsr", &[], seed);
-            engine.run(&case, true);
+            engine.run(&case, RunOptions::RECORDED);
             let anchored = reductions::anchored(&case, engine.recorded());
             fastened += anchored.actions.iter().filter(|action| matches!(action.when, When::After { .. })).count();
             // The event numbers may differ, because an anchored action is not an event of its own.
             let mut seen = |case| {
-                engine.run(case, true);
+                engine.run(case, RunOptions::RECORDED);
                 engine.recorded().iter().map(|seen| (seen.at, seen.who, seen.what)).collect::<Vec<_>>()
             };
             assert_eq!(seen(&anchored), seen(&case), "seed {seed}");

@@ -4,7 +4,6 @@ use std::ops::Range;
 
 use sim::Case;
 use sim::base::steps::{InputStep, STEP_BYTES};
-use sim::world::input::{store_steps, stored_steps};
 
 use super::shrink::{Shrink, Test};
 
@@ -14,9 +13,7 @@ const SIMPLIFIED_MAX: usize = 24;
 pub(super) const COARSE: usize = 16;
 
 pub(super) fn with_steps(case: &Case, steps: &[InputStep]) -> Case {
-    let mut case = case.clone();
-    store_steps(&mut case, Some(steps));
-    case
+    Case { steps: Some(steps.to_vec()), ..case.clone() }
 }
 
 /// The case whose triggers wait for so many observations less, as far as they can.
@@ -31,7 +28,7 @@ fn sooner(mut case: Case, by: impl Fn(usize) -> usize) -> Case {
 
 impl<T: Test> Shrink<T> {
     fn steps(&self) -> Vec<InputStep> {
-        stored_steps(&self.best).unwrap_or_default()
+        self.best.steps.clone().unwrap_or_default()
     }
 
     fn remove_steps(&mut self, range: Range<usize>) {

@@ -5,7 +5,7 @@ use sim::invariants::liveness;
 use sim::invariants::process::no_panic;
 use sim::observers::journal::NodeStep;
 use sim::observers::sites::Deed;
-use sim::{Action, ActionKind, Case, ReplicaId, ReplicaSet, Target, Verdict, Violation};
+use sim::{Action, ActionKind, Case, ReplicaId, ReplicaSet, RunOptions, Target, Verdict, Violation};
 
 use super::relevance::{AT_FAULT, NAMED};
 use super::{Entry, Kind};
@@ -98,5 +98,5 @@ fn without_losses(case: &Case, engine: &Engine) -> Option<Verdict> {
         }
     };
     let case = Case { actions: case.actions.iter().flat_map(gentler).collect(), ..case.clone() };
-    case.check().is_ok().then(|| Engine::without_coverage(engine.system()).run(&case, false).verdict)
+    case.check().is_ok().then(|| Engine::without_coverage(engine.system()).run(&case, RunOptions::PLAIN).verdict)
 }

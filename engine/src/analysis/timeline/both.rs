@@ -9,7 +9,7 @@ use crate::analysis::timeline::model::{MarkKind, State, Timeline};
 use crate::analysis::timeline::text::Show;
 use crate::analysis::timeline::{build, clients, page, svg, text};
 use crate::base::format;
-use crate::stored::kmb::Kmb;
+use crate::stored::kmb::Failure;
 use crate::systems::Engine;
 
 /// The drawings of a run.
@@ -28,7 +28,7 @@ pub struct Drawings {
 
 impl Drawings {
     /// The drawings of the engine's last run, which was recorded.
-    pub fn of(kmb: &Kmb, engine: &Engine, outcome: &Outcome) -> Self {
+    pub fn of(kmb: &Failure, engine: &Engine, outcome: &Outcome) -> Self {
         let mut timeline = build::timeline(kmb, engine, outcome);
         if let (Some(finding), Some(witness)) = (&mut timeline.finding, engine.witness()) {
             (finding.expected, finding.seen) = (format::printable(&witness.expected), format::printable(&witness.seen));

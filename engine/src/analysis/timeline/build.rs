@@ -7,7 +7,9 @@ use sim::history::{Described, Transcript};
 use sim::observers::outcomes::{ActionOutcome, Outcomes};
 use sim::observers::trace::Note;
 use sim::world::failover::staying_away;
-use sim::{ActionKind, Case, Observation, Outcome, ReplicaId, Seen, Status, Target, Time, Verdict, Violation, Who};
+use sim::{
+    ActionKind, Case, Observation, Outcome, ReplicaId, RunOptions, Seen, Status, Target, Time, Verdict, Violation, Who,
+};
 
 use crate::analysis::timeline::model::{
     Commit, Fault, Finding, Lane, Mark, MarkKind, Message, Request, Span, State, Timeline,
@@ -16,18 +18,18 @@ use crate::base::error::Error;
 use crate::base::format;
 use crate::cases::observed::with_all_replicas;
 use crate::cases::played::{as_played, starts_of_rounds};
-use crate::stored::kmb::Kmb;
+use crate::stored::kmb::Failure;
 use crate::systems::{Engine, Wording, wording};
 
 /// Runs the case in a failure file and builds its timeline.
-pub fn replay(kmb: &Kmb) -> Result<Timeline, Error> {
+pub fn replay(kmb: &Failure) -> Result<Timeline, Error> {
     let mut engine = Engine::for_case(&kmb.case)?;
-    let outcome = engine.run(&kmb.case, true);
+    let outcome = engine.run(&kmb.case, RunOptions::RECORDED);
     Ok(timeline(kmb, &engine, &outcome))
 }
 
 /// Builds the timeline of the engine's last run, which was recorded.
-pub fn timeline(kmb: &Kmb, engine: &Engine, outcome: &Outcome) -> Timeline {
+pub fn timeline(kmb: &Failure, engine: &Engine, outcome: &Outcome) -> Timeline {
     let (recorded, outcomes) = (engine.recorded(), engine.outcomes());
     let case = &*with_all_replicas(&kmb.case, recorded);
     let mut builder = Builder::new(case, recorded, outcomes);

@@ -7,7 +7,7 @@ use sim::Time;
 use crate::analysis::timeline::model::{MarkKind, State};
 use crate::analysis::timeline::text::Show;
 use crate::analysis::timeline::{build, page, svg, text};
-use crate::stored::kmb::Kmb;
+use crate::stored::kmb::Failure;
 
 const ALL: Show = Show { messages: true, faults: true };
 
@@ -15,17 +15,17 @@ fn repository(path: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(path)
 }
 
-fn example() -> Kmb {
-    Kmb::read(&repository("results/examples/view-led-twice.kmb")).expect("it is well formed")
+fn example() -> Failure {
+    Failure::read(&repository("results/examples/view-led-twice.kmb")).expect("it is well formed")
 }
 
-fn regressions() -> Vec<Kmb> {
+fn regressions() -> Vec<Failure> {
     let mut files: Vec<PathBuf> = std::fs::read_dir(repository("corpus/regressions"))
         .expect("a directory")
         .map(|entry| entry.expect("an entry").path())
         .collect();
     files.sort();
-    files.iter().map(|file| Kmb::read(file).expect("it is well formed")).collect()
+    files.iter().map(|file| Failure::read(file).expect("it is well formed")).collect()
 }
 
 /// Parses strict XML, and returns the texts of all elements of this class.

@@ -32,7 +32,7 @@ use crate::search::mutator::{MutateBytes, Mutator};
 use crate::search::targets::Target;
 use crate::search::{counters, formats};
 use crate::stored::description;
-use crate::stored::kmb::{KmbFile, Origin, read_bounded};
+use crate::stored::kmb::{Failure, Origin, read_bounded};
 use crate::systems::{Engine, SystemEntry};
 use opening::Opening;
 use setup::Settings;
@@ -179,7 +179,7 @@ pub fn describe(target: &str, input: &[u8], to: &mut fmt::Formatter<'_>) -> fmt:
 /// # Errors
 /// If nobody has named the system, and a file in the data directory shows that the input was found on another one.
 pub fn replayed_on(system: &SystemEntry, input: &[u8], directory: &Path, is_named: bool) -> Result<String, Error> {
-    let is_of_input = |kmb: &KmbFile| matches!(&kmb.origin, Origin::Fuzz { input: found, .. } if found == input);
+    let is_of_input = |kmb: &Failure| matches!(&kmb.origin, Origin::Fuzz { input: found, .. } if found == input);
     let other = saved(directory).find(|(_, kmb)| is_of_input(kmb) && kmb.case.system != system.name);
     let (name, version) = (system.name, system.version);
     let Some((file, kmb)) = other else {
@@ -194,10 +194,10 @@ pub fn replayed_on(system: &SystemEntry, input: &[u8], directory: &Path, is_name
 }
 
 /// The failure files of a directory that can be read.
-fn saved(directory: &Path) -> impl Iterator<Item = (PathBuf, KmbFile)> {
+fn saved(directory: &Path) -> impl Iterator<Item = (PathBuf, Failure)> {
     let paths = directory.read_dir().into_iter().flatten().filter_map(|entry| Some(entry.ok()?.path()));
     let paths = paths.filter(|path| path.extension().is_some_and(|extension| extension == "kmb"));
-    paths.filter_map(|path| KmbFile::read(&path).ok().map(|kmb| (path, kmb)))
+    paths.filter_map(|path| Failure::read(&path).ok().map(|kmb| (path, kmb)))
 }
 
 /// The lines by which tools tell two causes apart. They come last, since the last match of a parser counts.
@@ -255,7 +255,7 @@ impl Entry {
     /// Runs an input of libFuzzer.
     fn run(&mut self, input: &[u8], publish: fn(&[u32])) {
         let case = self.target.decoded(&self.settings.bugs, input);
-        let run = if self.is_searching { self.executor.search(case) } else { self.executor.run_once(case, None) };
+        let run = if self.is_searching { self.executor.search(case) } else { self.executor.run_once(case) };
         self.opening.ran(input);
         self.mutator.saw_run(input, run.engine, run.has_met_known());
         // It takes libFuzzer time to read counters. A merge needs those of every input.
@@ -265,7 +265,7 @@ impl Entry {
         let goes_past = !self.is_searching || past_known::is_worth_it(input, self.mutator.was_new());
         let run = if goes_past { run.past_known() } else { run };
         // Each process begins with the empty input, so it would never get to a mutation if that crashed again.
-        let is_saved = |cause| self.settings.equivalent(&run.input.plain, cause).is_some();
+        let is_saved = |cause| self.settings.equivalent(&run.case, cause).is_some();
         if self.is_restarted && !self.is_searching && run.result.cause().is_some_and(is_saved) {
             return;
         }
@@ -308,7 +308,7 @@ impl Settings {
     /// Saves a violation, unless it is saved already, and says how to replay it.
     fn report(&self, target: &str, run: &Run<'_>, broken: &Cause) -> String {
         let Settings { system, bugs, directory, .. } = self;
-        let earlier = self.equivalent(&run.input.plain, broken);
+        let earlier = self.equivalent(&run.case, broken);
         let before = if earlier.is_some() { ", as in " } else { ": " };
         let saved = earlier.map_or_else(|| run.kmb().write_new(directory), Ok);
         let file = saved.as_ref().map_or_else(|error| format!("not saved: {error}"), |file| format::path(file));
@@ -332,7 +332,7 @@ impl Settings {
     /// The saved file of an equivalent violation, if there is one. As in `vopr fuzz`, a few files are saved for each
     /// cause, each of another scenario. AFL++ runs a crashing input many times, each time in another process.
     fn equivalent(&self, case: &Case, broken: &Cause) -> Option<PathBuf> {
-        let is_same = |kmb: &KmbFile| {
+        let is_same = |kmb: &Failure| {
             (&kmb.case.system, &kmb.case.bugs) == (&case.system, &case.bugs)
                 && kmb.system_version == self.system.version
                 && kmb.cause().as_ref() == Some(broken)

@@ -4,7 +4,6 @@ use scenarios::remarks::{CRASH_IN, UNHEALTHY};
 use sim::observers::outcomes::ActionOutcome;
 use sim::protocol::observation::{Fault, SkipReason};
 use sim::world::failover::NO_FAILOVER;
-use sim::world::input::RunInput;
 use sim::{Action, ActionKind, Case, Mark, Observation, When};
 
 use crate::base::format;
@@ -12,7 +11,7 @@ use crate::cases::needs::Needs;
 use crate::cases::violation::Violation;
 use crate::execute::replay::Replay;
 use crate::execute::result::RunResult;
-use crate::stored::kmb::KmbFile;
+use crate::stored::kmb::Failure;
 use crate::stored::kmb::provenance::operations_of;
 use crate::systems::Engine;
 
@@ -60,7 +59,7 @@ pub(crate) fn is_fault(action: &Action) -> bool {
 
 /// Whether a file's failure needs a call to fail. Such a fault counts as done while it still waits for its call, so only the
 /// record of a run shows that it has come.
-pub(super) fn needs_failed_call(file: &KmbFile) -> bool {
+pub(super) fn needs_failed_call(file: &Failure) -> bool {
     let mut kinds = file.case.actions.iter().map(|it| Needs::of(&it.what)).filter(|it| *it != Needs::NONE);
     let has_no_other = kinds.next() == Some(Needs::FAILED_CALL) && kinds.all(|kind| kind == Needs::FAILED_CALL);
     let is_crash = file.expected.as_ref().is_some_and(|it| it.rule.contains(CRASH_IN));
@@ -100,7 +99,7 @@ impl Demands<'_> {
         let roster = description.and_then(|it| it.roster());
         // A replica that is cut off for good breaks the same rule without that phase.
         let is_stranded = case.actions.iter().any(|action| action.what.fault() == Fault::Stranding);
-        let has_phase = RunInput::from(case).ending.tests_failover;
+        let has_phase = case.tests_failover;
         match roster {
             Some(roster) if has_phase && !roster.has_failover => {
                 Some("the stored run had a failover phase, and the cluster file no longer has `survives`")

@@ -18,27 +18,26 @@ use sim::invariants::ignored::covers;
 use sim::invariants::process::property;
 use sim::invariants::{diagnosis, has_panics};
 use sim::plan::label::Label;
-use sim::world::input::{store_steps, stored_steps};
-use sim::{Case, Verdict};
+use sim::{Case, RunOptions, Verdict};
 
 use crate::base::verdict::{Asker, Check, Doubt};
 use crate::base::{exit, format};
-use crate::cases::cause::{Cause, Stepped};
+use crate::cases::cause::Cause;
 use crate::cases::limits::IGNORED_MAX;
-use crate::cases::revision::{self, REVISION};
 use crate::cases::seeds;
 use crate::cases::violation::{BrokenRule, Violation};
 use crate::execute::result::RunResult;
 use crate::execute::{needed, remedied};
+use crate::migrate::revision::{self, REVISION};
 use crate::stored::comparison::Comparison;
 use crate::stored::description;
-use crate::stored::kmb::KmbFile;
+use crate::stored::kmb::Failure;
 use crate::stored::known::{Entry, Known};
 use crate::systems::{Engine, SystemEntry, wording};
 pub(crate) use fix_evidence::is_fault;
 use fix_evidence::{Demands, Evidence};
 use other_sites::OtherSites;
-use recheck::Recorded;
+use sim::Outcome;
 
 /// A replay goes on past at most so many other rules. Each takes another run.
 const PASSED_MAX: usize = 32;
@@ -87,7 +86,7 @@ pub struct Replay {
     /// The stored case, with the changes that it took to show the stored violation.
     pub case: Case,
     /// The outcome of that case. It is also the engine's last run.
-    pub outcome: Stepped,
+    pub outcome: Outcome,
     /// The other violations that the run went on past, in their order.
     pub passed: Vec<Cause>,
     /// The planted bugs that were switched on, since the adapter had them when the file was written.
@@ -101,6 +100,7 @@ pub struct Replay {
     /// The actions that were moved from a site that is gone, each with that site.
     moved: Vec<(usize, Label)>,
     persists_with_remedy: bool,
+    /// What the run has shown.
     pub result: RunResult,
 }
 
@@ -148,8 +148,8 @@ impl Replay {
 
 /// The settings of a replay.
 pub struct Replayer<'a> {
-    kmb: &'a KmbFile,
-    recorded: Option<&'a Recorded>,
+    kmb: &'a Failure,
+    is_plain_input: bool,
     known: &'a Known,
     record: bool,
     seeds_max: u64,
@@ -158,14 +158,20 @@ pub struct Replayer<'a> {
 
 impl<'a> Replayer<'a> {
     /// A replay that tries no other seed.
-    pub fn new(kmb: &'a KmbFile, known: &'a Known) -> Self {
-        Replayer { kmb, recorded: None, known, record: false, seeds_max: 0, seeds_until: Duration::ZERO }
+    pub fn new(kmb: &'a Failure, known: &'a Known) -> Self {
+        Replayer { kmb, is_plain_input: false, known, record: false, seeds_max: 0, seeds_until: Duration::ZERO }
     }
 
     /// The engine keeps every observation.
     #[must_use]
     pub fn recording(self) -> Self {
         Replayer { record: true, ..self }
+    }
+
+    /// Says whether the case is just what a fuzzer's input means.
+    #[must_use]
+    pub fn of_plain_input(self, is_plain_input: bool) -> Self {
+        Replayer { is_plain_input, ..self }
     }
 
     /// If one run cannot show a fix, so many other seeds are tried, as long as this process has used less than this time.
@@ -187,7 +193,7 @@ impl<'a> Replayer<'a> {
         }
         let mut case = self.kmb.case.clone();
         if let Some(Violation { invariant, rule, .. }) = &self.kmb.expected {
-            case.ignored.retain(|entry| !revision::covers(entry, invariant, rule));
+            case.checks.entries.retain(|entry| entry.is_only || !revision::covers(&entry.name, invariant, rule));
         }
         self.run(engine, case)
     }
@@ -211,11 +217,11 @@ impl<'a> Replayer<'a> {
     /// Why the run of a file without a violation proves nothing, if it does not.
     fn why_no_pass(&self, replay: &Replay) -> Option<String> {
         let RunResult::Undecided { missing, .. } = &replay.result else { return None };
-        if self.recorded.is_some_and(|recorded| recorded.is_marked_fixed) {
+        if self.kmb.is_marked_fixed {
             return None;
         }
         // Any other file is that of a crash, and may have been minimized until it is too short for its marks.
-        let needs_marks = self.kmb.digest.is_some() || self.recorded.is_some_and(|recorded| recorded.is_plain_input);
+        let needs_marks = self.kmb.digest.is_some() || self.is_plain_input;
         let vacuous = needs_marks.then(|| format!("it is vacuous, since it did not show {missing:?}"));
         fix_evidence::shows_nothing(replay).map(String::from).or(vacuous)
     }
@@ -223,7 +229,7 @@ impl<'a> Replayer<'a> {
     /// Looks for evidence that the stored violation is gone.
     fn confirm(&self, engine: &mut Engine, mut plain: Replay, expected: &Violation) -> Replay {
         let is_described = engine.system().is_described();
-        let provenance = self.recorded.and_then(|recorded| recorded.provenance.as_ref());
+        let provenance = self.kmb.cluster.as_ref();
         let demands = Demands {
             expected,
             ruled_out: provenance.iter().flat_map(|it| &it.ruled_out).copied().collect(),
@@ -232,13 +238,12 @@ impl<'a> Replayer<'a> {
                 && provenance.is_none_or(|it| it.has_held),
             needs: self.kmb.needs(),
             needs_failed_call: fix_evidence::needs_failed_call(self.kmb),
-            is_minimized: self.recorded.is_some_and(|recorded| recorded.is_minimized),
+            is_minimized: self.kmb.is_minimized,
             operations: self.operations(),
         };
         let own = demands.evidence(engine, &plain);
         // Without the stored operations, a changed generator may have made others of the same steps.
-        let redraws_steps =
-            stored_steps(&plain.case).is_some() && (demands.operations.is_empty() || own != Evidence::Full);
+        let redraws_steps = plain.case.steps.is_some() && (demands.operations.is_empty() || own != Evidence::Full);
         if own == Evidence::Full && !is_described && !redraws_steps {
             return plain;
         }
@@ -253,7 +258,7 @@ impl<'a> Replayer<'a> {
             }
             let has_other_steps = redraws_steps && other_seeds % 4 == 3;
             if has_other_steps {
-                store_steps(&mut case, None);
+                case.steps = None;
             }
             let moved = other_sites::renamed(&plain.case, &case);
             let similar = self.run(engine, case);
@@ -281,7 +286,7 @@ impl<'a> Replayer<'a> {
         if other_seeds > 0 {
             plain = Replay { other_seeds, ..self.run(engine, plain.case) };
         }
-        if !has_evidence && !self.recorded.is_some_and(|recorded| recorded.is_marked_fixed) {
+        if !has_evidence && !self.kmb.is_marked_fixed {
             plain.verdict = Replayed::Undecided;
             plain.cut_off = Some(match own {
                 Evidence::None(why) => why,
@@ -295,7 +300,7 @@ impl<'a> Replayer<'a> {
     }
 
     fn operations(&self) -> &[String] {
-        self.recorded.and_then(|it| it.provenance.as_ref()).map_or(&[], |it| &it.operations)
+        self.kmb.cluster.as_ref().map_or(&[], |it| &it.operations)
     }
 
     /// Whether runs on another course can show a fix. That takes other seeds, and a planted bug is never fixed.
@@ -394,7 +399,7 @@ impl<'a> Replayer<'a> {
     /// Runs the case again and again, each time past one more rule, until the run ends at the stored rule or at no rule.
     fn past_others(&self, engine: &mut Engine, mut replay: Replay, expected: Option<&Violation>) -> Replay {
         while let Verdict::Violated(violation) = &replay.outcome.verdict {
-            let is_full = replay.passed.len() == PASSED_MAX || replay.case.ignored.len() >= IGNORED_MAX;
+            let is_full = replay.passed.len() == PASSED_MAX || replay.case.checks.entries.len() >= IGNORED_MAX;
             let mut rule = BrokenRule::from(violation);
             // Ignored by its diagnosis, a violation would still hide another one that the same observation shows.
             let symptom = diagnosis::split(violation.rule).0;
@@ -402,11 +407,11 @@ impl<'a> Replayer<'a> {
                 rule.rule = symptom.to_string();
             }
             let rule = rule.to_string();
-            let is_final = has_panics(violation.invariant) || replay.case.ignored.contains(&rule);
+            let is_final = has_panics(violation.invariant) || replay.case.checks.ignored().any(|it| *it == rule);
             if is_full || is_final || expected.is_some_and(|it| it.matches(violation)) {
                 break;
             }
-            replay.case.ignored.push(rule);
+            replay.case.checks.ignore([rule]);
             replay.passed.extend(replay.result.cause().cloned());
             replay = Replay { passed: replay.passed, former_bugs: replay.former_bugs, ..self.run(engine, replay.case) };
         }
@@ -417,7 +422,7 @@ impl<'a> Replayer<'a> {
 
     fn run(&self, engine: &mut Engine, case: Case) -> Replay {
         let needs_record = fix_evidence::needs_failed_call(self.kmb) || !self.operations().is_empty();
-        let outcome = engine.run_with_step(&case, self.record || needs_record);
+        let outcome = engine.run(&case, RunOptions { record: self.record || needs_record, ..RunOptions::PLAIN });
         // A known bug may stop a liar after the run has passed the moment of the stored violation.
         let is_past = self.kmb.expected.as_ref().is_some_and(|it| outcome.time > it.at);
         let is_excused = is_past && self.known.beyond_the_promise(&outcome).is_some();
@@ -427,9 +432,9 @@ impl<'a> Replayer<'a> {
         } else {
             Replayed::Compared(Comparison::of_file(self.kmb, &outcome))
         };
-        let repeat = |mended: &_| Engine::without_coverage(engine.system()).run_input(mended, None, false);
+        let repeat = |mended: &_| Engine::without_coverage(engine.system()).run(mended, RunOptions::PLAIN);
         Replay {
-            persists_with_remedy: remedied::persists(self.known, &(&case).into(), &outcome, repeat),
+            persists_with_remedy: remedied::persists(self.known, &case, &outcome, repeat),
             result: self.result_of(engine, &case, &outcome),
             moved: Vec::new(),
             verdict,
@@ -444,7 +449,7 @@ impl<'a> Replayer<'a> {
     }
 
     /// The result of the engine's last run. It takes further runs only if a known cause depends on the faults that it needs.
-    fn result_of(&self, engine: &Engine, case: &Case, outcome: &Stepped) -> RunResult {
+    fn result_of(&self, engine: &Engine, case: &Case, outcome: &Outcome) -> RunResult {
         let system = engine.system();
         let broken = match RunResult::of(outcome, engine.cut_off(), self.known) {
             RunResult::Violated(broken) if needed::applies(system, &broken) => broken,
@@ -454,7 +459,7 @@ impl<'a> Replayer<'a> {
         let mut needs = self.kmb.needs().filter(|_| self.kmb.is_reproduced_by(outcome));
         if !listed.is_empty() && (needs.is_none() || self.kmb.digest != Some(outcome.digest)) {
             let mut other = Engine::without_coverage(system);
-            let fails = |case: &Case| Cause::of(&other.run_with_step(case, false)).as_ref() == Some(&broken);
+            let fails = |case: &Case| Cause::of(&other.run(case, RunOptions::PLAIN)).as_ref() == Some(&broken);
             needs = Some(needed::find(system, case, &listed, fails));
         }
         RunResult::of_cause(needs.map(|needs| broken.needing(needs)).unwrap_or(broken), self.known)
@@ -476,7 +481,7 @@ impl<'a> Replayer<'a> {
 }
 
 /// Whether the file's case may run differently on this system than when the file was written.
-pub fn has_changed(kmb: &KmbFile, system: &SystemEntry) -> bool {
+pub fn has_changed(kmb: &Failure, system: &SystemEntry) -> bool {
     // The version of this system is that of the model of Linux.
     let is_other_model = system.is_described() && kmb.system_version != system.version;
     revision::has_changed(system.name, kmb.revision) || is_other_model

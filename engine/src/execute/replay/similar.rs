@@ -28,7 +28,7 @@ pub(super) fn case(own: &Case, number: u64) -> Case {
             When::At(at) if *at < heal_at => *at = moved(*at, reach, 0).min(heal_at - 1),
             When::At(_) | When::InOrder | When::Every(_) => {}
             When::After { count, .. } | When::Site(AtSite { count, .. }) => {
-                *count = moved((*count).into(), 1 + number % 8, place).clamp(1, 255) as u8
+                *count = moved((*count).into(), 1 + number % 8, place).clamp(1, 255) as u8;
             }
         }
     }

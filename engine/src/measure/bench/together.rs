@@ -17,7 +17,7 @@ use crate::base::run_time::processor_time;
 use crate::base::table::Table;
 use crate::base::{terminal, text};
 use crate::cases::seeds;
-use crate::execute::executor::Executor;
+use crate::execute::executor::{Executor, Job};
 use crate::measure::bench::journal::{Journal, cannot};
 use crate::measure::bench::needles;
 use crate::measure::bench::without::Without;
@@ -128,7 +128,7 @@ impl Together {
                 return Err(Error::Internal("the campaign was interrupted".into()));
             }
             let size = mutator.mutate(&mut data, 0, INPUT_BYTES_MAX, draw.below(1 << 32) as u32, None);
-            let run = executor.run_once(target.decoded(&bugs, &data[..size]), None);
+            let run = executor.run_once(target.decoded(&bugs, &data[..size]));
             (trial.runs, trial.events) = (trial.runs + 1, trial.events + run.engine.simulated());
             if is_control {
                 mutator.saw_length(run.engine.simulated());
@@ -138,8 +138,8 @@ impl Together {
             if run.violation().is_none() {
                 continue;
             }
-            let with = |bugs| (Case { bugs, ..run.input.to_case() }.into(), run.origin.clone());
-            let correct = judge.run_once(with(Vec::new()), None);
+            let with = |bugs| Job::plain(Case { bugs, ..run.case.clone() }, run.origin.clone());
+            let correct = judge.run_once(with(Vec::new()));
             if let Some(violation) = correct.violation() {
                 if trial.unplanted.insert(format!("{}: {}", violation.invariant, violation.rule)) {
                     correct.kmb().write_new(&self.failures()).map_err(cannot("save a failure"))?;
@@ -147,7 +147,7 @@ impl Together {
                 continue;
             }
             // A failure that needs two bugs counts for neither.
-            let found = bugs.extract_if(.., |bug| judge.run_once(with(vec![bug.clone()]), None).violation().is_some());
+            let found = bugs.extract_if(.., |bug| judge.run_once(with(vec![bug.clone()])).violation().is_some());
             trial.found.extend(found.map(|bug| (bug, trial.events)));
         }
         Ok(trial)

@@ -8,12 +8,11 @@ use scenarios::Draw;
 use scenarios::remarks::CANARY;
 use serde::{Deserialize, Serialize};
 use sim::plan::RECORD_BYTES;
-use sim::world::input::RunInput;
 
 use crate::base::error::Error;
 use crate::base::{descendants, exit, terminal};
 use crate::cases::seeds;
-use crate::execute::executor::{Executor, Run};
+use crate::execute::executor::{Executor, Job, Run};
 use crate::execute::tally::Slots;
 use crate::measure::bench::needles;
 use crate::measure::bench::without::Without;
@@ -190,7 +189,7 @@ pub(super) fn run_without(
             let picked = Draw::new(seed, "scenario").below(scenarios.len() as u64) as usize;
             let case = scenarios[picked].random_case(options.system.name, &trial.wanted.bugs, seed);
             let origin = Origin::Run { seed, scenario: case.scenario.clone() };
-            trial.run((case.into(), origin))
+            trial.run(Job::plain(case, origin))
         } else {
             trial.run_input(&random_input(seed))
         };
@@ -224,10 +223,10 @@ impl Wanted {
         let found = broken(run).filter(|_| !self.met_another).map(|(invariant, _)| invariant);
         if found.is_some() && wanted.is_none() {
             // A case that also fails without the planted bug shows a fault of the system itself, or a false alarm.
-            let mut correct = run.input.clone();
-            correct.plain.bugs.retain(|bug| !self.bugs.contains(bug));
+            let mut correct = run.case.clone();
+            correct.bugs.retain(|bug| !self.bugs.contains(bug));
             let mut executor = Executor::new(Engine::new(system), Known::default());
-            let control = executor.run((correct, run.origin.clone()));
+            let control = executor.run(Job { case: correct, options: run.options, origin: run.origin.clone() });
             let Some(ending) = broken(&control) else { return Ok(found) };
             if self.unplanted.insert(ending) {
                 control.kmb().write_new(&self.failures)?;
@@ -273,7 +272,7 @@ impl Trial {
         self.run(self.target.decoded(&self.wanted.bugs, input))
     }
 
-    fn run(&mut self, input: (RunInput, Origin)) -> Next {
+    fn run(&mut self, input: Job) -> Next {
         let run = self.executor.run(input);
         self.runs += 1;
         for slot in run.engine.reached() {
@@ -331,7 +330,7 @@ impl Harness for Trial {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::stored::kmb::KmbFile;
+    use crate::stored::kmb::Failure;
     use crate::systems::default_system;
 
     fn options(bug: &str, failures: &tempfile::TempDir) -> Options {
@@ -357,9 +356,9 @@ mod tests {
         let scenario = scenarios::ScenarioType::CrashDuringCommit.create_scenario();
         let mut trial = Trial::new(&options).expect("a trial");
         assert!((0..200).any(|seed| {
-            let ignored = listed.iter().map(ToString::to_string).collect();
-            let case = sim::Case { ignored, ..scenario.random_case("vsr", &options.bugs, seed) };
-            !matches!(trial.run((case.into(), Origin::Run { seed, scenario: scenario.name.into() })), Next::Continue)
+            let checks = sim::invariants::check_filter::CheckFilter::of(listed);
+            let case = sim::Case { checks, ..scenario.random_case("vsr", &options.bugs, seed) };
+            !matches!(trial.run(Job::plain(case, Origin::Run { seed, scenario: scenario.name.into() })), Next::Continue)
         }));
     }
 
@@ -370,14 +369,14 @@ mod tests {
         let mut trial = Trial::new(&options).expect("a trial");
         // Another bug stands for a fault of the system itself.
         let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../corpus/needles/view-led-twice.kmb");
-        let faulty = KmbFile::read(path.as_ref()).expect("a failure").kmb.case;
+        let faulty = Failure::read(path.as_ref()).expect("a failure").case;
         let case = sim::Case { bugs: [options.bugs, faulty.bugs.clone()].concat(), ..faulty.clone() };
         for _ in 0..2 {
-            let next = trial.run((case.clone().into(), Origin::Run { seed: 0, scenario: case.scenario.clone() }));
+            let next = trial.run(Job::plain(case.clone(), Origin::Run { seed: 0, scenario: case.scenario.clone() }));
             assert!(matches!(next, Next::Continue));
         }
         let files = failures.path().read_dir().expect("a folder").flatten();
-        let saved: Vec<_> = files.map(|file| KmbFile::read(&file.path()).expect("a failure").kmb.case).collect();
+        let saved: Vec<_> = files.map(|file| Failure::read(&file.path()).expect("a failure").case).collect();
         assert_eq!(saved, [faulty]);
     }
 }

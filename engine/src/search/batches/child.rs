@@ -5,13 +5,12 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use scenarios::Scenario;
 use serde::{Deserialize, Serialize};
-use sim::Case;
-use sim::world::input::RunInput;
+use sim::{Case, RunOptions};
 
 use crate::base::error::Error;
 use crate::base::format;
 use crate::cases::fault_classes::FaultClass;
-use crate::execute::executor::Executor;
+use crate::execute::executor::{Executor, Job};
 use crate::execute::idle;
 use crate::execute::needed::{self, Examined};
 use crate::execute::tally::Tally;
@@ -19,7 +18,6 @@ use crate::process::worker;
 use crate::search::explore::Exploration;
 use crate::search::order::{self, Order};
 use crate::search::targets::Target;
-use crate::stored::kmb::Origin;
 use crate::systems::{Engine, SystemEntry};
 
 /// A request to a worker.
@@ -90,16 +88,14 @@ impl Child {
         let system = exploration.system;
         let fitted = || Ok(system.scenario(order.scenario()?));
         let mut tally = Tally::of(system);
-        let mut add = |number, input: (RunInput, Origin), scenario| {
-            let seed = input.0.plain.seed;
+        let mut add = |number, input: Job, scenario| {
+            let seed = input.case.seed;
             // The simulator catches the panics of replicas. A panic that arrives here is a bug of vopr itself.
             let done = catch_unwind(AssertUnwindSafe(|| {
-                let run = executor.run_once(input, None);
+                let run = executor.run_once(input);
                 // Uses another engine, so that state which leaks from one run into the next is detected as well.
-                if exploration.check_determinism
-                    && Engine::new(system).run_input(&run.input, None, false) != run.outcome
-                {
-                    tally.unstable.push((seed, difference(system, &run.input.to_case())));
+                if exploration.check_determinism && Engine::new(system).run(&run.case, run.options) != run.outcome {
+                    tally.unstable.push((seed, difference(system, &run.case.clone())));
                 }
                 if exploration.coverage {
                     run.engine.reached().iter().for_each(|slot| _ = tally.slots.insert(*slot));
@@ -119,7 +115,7 @@ impl Child {
             }
             Batch::Settings(seeds) => {
                 let scenario = made_once(scenario, fitted)?;
-                let cases: Vec<_> = (0..seeds).map(|number| exploration.numbered(scenario, number).0.into()).collect();
+                let cases: Vec<_> = (0..seeds).map(|number| exploration.numbered(scenario, number).case).collect();
                 tally.ignored_settings = idle::ignored_settings(scenario, &cases, &mut executor.engine);
             }
         }
@@ -134,7 +130,7 @@ fn difference(system: &'static SystemEntry, case: &Case) -> String {
     }
     let record = || {
         let mut engine = Engine::new(system);
-        engine.run(case, true);
+        engine.run(case, RunOptions::RECORDED);
         engine.recorded().iter().map(format::observation).collect::<Vec<_>>()
     };
     let (one, other) = (record(), record());

@@ -31,7 +31,7 @@ use crate::search::sharing::Sharing;
 use crate::search::targets::Target;
 use crate::search::tolerance::Tolerance;
 use crate::stored::by_system;
-use crate::stored::kmb::Kmb;
+use crate::stored::kmb::Failure;
 use crate::stored::named;
 use crate::systems::SystemEntry;
 
@@ -315,11 +315,11 @@ impl Campaign {
     fn known_in(&self, file: &Path) -> Option<Known> {
         // The log may contain any path, so the file is looked up in the output directory only.
         let file = self.output_directory.join(file.file_name()?);
-        let kmb = Kmb::read_stored(&file).ok()?;
+        let kmb = Failure::read_stored(&file).ok()?;
         let same = kmb.case.system == self.system.name
             && kmb.system_version == self.system.version
             && kmb.case.bugs == self.bugs
-            && !by_system::is_foreign(&file, &self.output_directory);
+            && !by_system::is_foreign(&file);
         let violation = kmb.expected.filter(|_| same)?;
         Some(Known { target: String::new(), rule: violation.broken(), file })
     }

@@ -8,12 +8,13 @@ use sim::observers::cut_off::{CutOff, CutOffKind};
 use crate::base::files;
 use crate::campaigns::campaign_log::Record;
 use crate::campaigns::unchecked::Example;
+use crate::execute::executor::Job;
 use crate::execute::tally::Tally;
 use crate::search::fuzzing::campaign::{Running, files_in};
 use crate::search::fuzzing::last_input::{Left, hash};
 use crate::search::fuzzing::{Death, SAVED_OF_A_RULE};
 use crate::search::targets::Target;
-use crate::stored::kmb::KmbFile;
+use crate::stored::kmb::Failure;
 
 impl Running<'_> {
     /// How many workers have died, also at known crashes.
@@ -58,7 +59,7 @@ impl Running<'_> {
         }
         let directory = &self.campaign.output_directory;
         let file = kmb.as_ref().and_then(|kmb| kmb.write_new(directory).ok());
-        let stem = format!("died-{}", kmb.as_ref().map_or("early".to_string(), |kmb| kmb.name()));
+        let stem = format!("died-{}", kmb.as_ref().map_or("early".to_string(), crate::stored::kmb::Failure::name));
         let input = input.and_then(|input| files::write_new(directory, &stem, "input", input).ok());
         let target = target.name.clone();
         self.note(Record::Died {
@@ -86,8 +87,8 @@ impl Running<'_> {
     }
 
     /// The failure file of the input at which a worker died. This does not run the case, because that would kill the parent.
-    fn rebuild(&self, target: &Target, input: &[u8]) -> Option<KmbFile> {
-        let (case, origin) = std::panic::catch_unwind(|| target.decoded(&self.campaign.bugs, input)).ok()?;
-        Some(KmbFile::new(case.into(), self.campaign.system.version, origin, None))
+    fn rebuild(&self, target: &Target, input: &[u8]) -> Option<Failure> {
+        let Job { case, origin, .. } = std::panic::catch_unwind(|| target.decoded(&self.campaign.bugs, input)).ok()?;
+        Some(Failure::new(case, self.campaign.system.version, origin, None))
     }
 }

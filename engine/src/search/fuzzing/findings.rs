@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::PathBuf;
 
-use sim::Time;
+use sim::{RunOptions, Time};
 
 use crate::base::files::unless_full;
 use crate::campaigns::finding::Finding;
@@ -15,7 +15,7 @@ use crate::execute::result::RunResult;
 use crate::search::fuzzing::{Report, SAVED_OF_A_RULE};
 use crate::search::mutator::drop_waiting;
 use crate::search::sharing::inbox::Inbox;
-use crate::stored::kmb::KmbFile;
+use crate::stored::kmb::Failure;
 use crate::systems::Engine;
 
 #[derive(Default)]
@@ -53,24 +53,24 @@ impl Findings {
             }
         }
         let scenarios = self.seen.entry(cause.clone()).or_default();
-        if scenarios.len() >= SAVED_OF_A_RULE || scenarios.contains(&run.input.plain.scenario) {
+        if scenarios.len() >= SAVED_OF_A_RULE || scenarios.contains(&run.case.scenario) {
             return Ok(None);
         }
-        scenarios.push(run.input.plain.scenario.clone());
+        scenarios.push(run.case.scenario.clone());
         Ok(Some(Report::Found(cause.clone(), self.save(run, rule, number)?)))
     }
 
     /// The name of an earlier finding's file that shows this cause. It is replayed, since the system may have changed.
     fn found_before(&self, cause: &Cause, run: &Run<'_>, inbox: Option<&Inbox>) -> Option<PathBuf> {
-        let shows = |kmb: KmbFile| {
+        let shows = |kmb: Failure| {
             kmb.is_reproduced_by(&run.outcome)
                 && kmb.needs().is_none_or(|needs| Some(needs) == cause.needs())
                 && Engine::for_case(&kmb.case).is_ok_and(|mut engine| {
-                    Cause::of(&engine.run_with_step(&kmb.case, false)) == Some(cause.without_needs())
+                    Cause::of(&engine.run(&kmb.case, RunOptions::PLAIN)) == Some(cause.without_needs())
                 })
         };
         let received = inbox.map(|inbox| self.directory.join(inbox.finding(&cause.id())));
-        let file = self.earlier.iter().chain(&received).find(|file| KmbFile::read_stored(file).is_ok_and(shows))?;
+        let file = self.earlier.iter().chain(&received).find(|file| Failure::read_stored(file).is_ok_and(shows))?;
         file.file_name().map(PathBuf::from)
     }
 
@@ -79,13 +79,13 @@ impl Findings {
         let (system, whole) = (run.engine.system(), run.kmb());
         // Uses a new engine, so that state which the worker's engine keeps between runs has no effect.
         let is_same = |case| {
-            let again = Engine::new(system).run(case, false);
+            let again = Engine::new(system).run(case, RunOptions::PLAIN);
             again.digest == run.outcome.digest && again.verdict == run.outcome.verdict
         };
         // Most faults of a batch never become due, and would only bury the others.
         let mut short = whole.clone();
         if system.is_described() {
-            drop_waiting(&mut short.kmb.case.actions, &run.engine.tally().hits, Time::MAX);
+            drop_waiting(&mut short.case.actions, &run.engine.tally().hits, Time::MAX);
         }
         let is_shortened = short.case != whole.case && is_same(&short.case);
         let kmb = if is_shortened { &short } else { &whole };
@@ -93,7 +93,7 @@ impl Findings {
             file: kmb.write_new(&self.directory)?,
             name: kmb.name(),
             target: self.target.clone(),
-            scenario: run.input.plain.scenario.clone(),
+            scenario: run.case.scenario.clone(),
             rule,
             reproduced: is_shortened || is_same(&whole.case),
             runs: number,

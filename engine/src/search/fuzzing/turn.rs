@@ -24,9 +24,10 @@ use crate::search::fuzzing::worker::Search;
 use crate::search::fuzzing::{Death, Report, Status, head};
 use crate::search::order::{self, Order};
 use crate::search::ranking::head_file;
+use crate::search::sharing::Sharing;
 use crate::search::targets::Target;
 use crate::stored::by_system::system_folder;
-use crate::stored::kmb::Kmb;
+use crate::stored::kmb::Failure;
 use crate::systems::Wording;
 
 /// After so long without a result, the progress line says that the campaign is still at work.
@@ -170,6 +171,7 @@ impl Workers<'_, '_> {
             stop_on_first: campaign.stop_on_first,
             found: found.map(OsString::from).collect(),
             not_saved: Vec::new(),
+            group: sharing.map(Sharing::group).unwrap_or_default(),
             focus: sharing.map(|sharing| sharing.focus().into()),
             // One worker runs what arrives, and the others get what it keeps in the corpus.
             inbox: sharing.filter(|_| number == 0).map(|sharing| sharing.inbox(self.turn.index).into()),
@@ -499,7 +501,7 @@ impl Workers<'_, '_> {
 
 fn announcement(finding: &Finding, cause: &Cause, wording: Wording) -> String {
     let again = if finding.reproduced { "" } else { " (NOT the same when run again)" };
-    let violation = Kmb::read(&finding.file).ok().and_then(|kmb| kmb.expected);
+    let violation = Failure::read(&finding.file).ok().and_then(|kmb| kmb.expected);
     let what = violation.map_or_else(|| wording.cause(cause).words(), |it| headline(&wording.violation(&it)));
     format!("{} {what}{again}: {}", styled(BAD, "found a failure:"), text::replay(&finding.file))
 }

@@ -72,7 +72,8 @@ pub(crate) struct Search {
     /// The files of earlier findings, and further rules whose violations are not saved.
     pub found: Vec<OsString>,
     pub not_saved: Vec<BrokenRule>,
-    /// If the campaign shares a store: the file with its part of the search, and where the store's inputs arrive.
+    /// If the campaign shares a store: its group there, the file with its part of the search, and where inputs arrive.
+    pub group: String,
     pub focus: Option<OsString>,
     pub inbox: Option<OsString>,
 }
@@ -106,7 +107,7 @@ pub fn serve(driver: Driver) -> Result<u8, Error> {
     let frame = read_frame(&mut std::io::stdin()).map_err(|_| Error::usage("`vopr fuzz` starts this command"))?;
     let (order, mut search): (Order, Search) = order::decode(&frame)?.0;
     let inbox = |focus: OsString| {
-        Inbox::new(&order.system, &order.bugs, search.inbox.take().map(PathBuf::from)).with_focus(focus.into())
+        Inbox::new(search.group.clone(), search.inbox.take().map(PathBuf::from)).with_focus(focus.into())
     };
     let inbox = search.focus.take().map(inbox);
     start(order.target()?, order.bugs, order.known, search, inbox, driver)

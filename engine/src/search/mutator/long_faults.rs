@@ -112,7 +112,7 @@ pub(super) fn losses(choice: &Choice, draw: &mut Draw) -> Vec<Plan> {
 
 /// A plan whose only fault comes this long before the end of the faults.
 fn alone(choice: &Choice, what: ActionKind, span: Time, draw: &mut Draw) -> Option<Plan> {
-    let index = choice.scenarios().iter().position(|it| it.file.is_none() && admits(it, &what.into()))?;
+    let index = choice.scenarios().iter().position(|it| it.file.is_none() && admits(it, &what))?;
     let begin = draw.between(FAILOVER / 2, 2 * FAILOVER);
     let actions = vec![at(begin, what), at(begin + span, ActionKind::Heal)];
     Some(Plan { scenario: choice.byte(index), seed: super::any_seed(draw), bare: true, actions, ..Plan::default() })

@@ -47,6 +47,7 @@ pub fn actions(scenario: &Scenario, draw: &mut Draw) -> Vec<Action> {
 
 #[cfg(test)]
 mod tests {
+    use sim::RunOptions;
     use std::collections::BTreeSet;
 
     use scenarios::ScenarioType;
@@ -63,7 +64,7 @@ mod tests {
             let actions = actions(&scenario, &mut Draw::new(seed.into(), "lying"));
             // With an even seed, the cluster has a liar.
             let plan = Plan { bare: true, seed: 2 * seed, liar: seed as u8, actions, ..Plan::default() };
-            let verdict = world.run(&scenario.planned_case("vsr", &[], &plan), true).verdict;
+            let verdict = world.run(&scenario.planned_case("vsr", &[], &plan), RunOptions::RECORDED).verdict;
             assert!(!matches!(verdict, Verdict::Violated(_)), "{seed}: {verdict:?}");
             kinds.extend(world.trace().recorded().iter().filter_map(|seen| match seen.what {
                 Observation::Lied { kind, .. } => Some(kind),

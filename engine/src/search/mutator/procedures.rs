@@ -104,7 +104,7 @@ mod tests {
             let actions = replacement(&scenario, &mut Draw::new(seed, "test"));
             let case = scenario.planned_case("servers", &[], &Plan { bare: true, actions, ..Plan::default() });
             match case.actions.iter().map(|it| it.what).collect::<Vec<_>>()[..] {
-                [Some(ActionKind::Readmit { target: Target::Replica(id) }), ActionKind::RollingRestart {}] => id.0,
+                [ActionKind::Readmit { target: Target::Replica(id) }, ActionKind::RollingRestart {}] => id.0,
                 _ => panic!("{:?}", case.actions),
             }
         };

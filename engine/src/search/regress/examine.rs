@@ -13,7 +13,6 @@ use crate::analysis::minimize::Strategy;
 use crate::analysis::minimize::shrink::{Shrink, Test};
 use crate::base::error::Error;
 use crate::cases::seeds;
-use crate::execute::past_known::is_selective;
 use crate::process::judge::{Ended, Judged};
 
 /// The minimization of a case tries at most so many others.
@@ -139,7 +138,7 @@ impl Regress<'_> {
             // A plan that mostly failed anyway has not been broken by the change.
             let is_doubled = side == Side::Before || rates.now > 2 * rates.before;
             // Behind a known cause, a fix also changes which plans reach an older bug, so the rates decide nothing.
-            if is_expected || !is_doubled || !signs.is_promising() || is_selective(case) {
+            if is_expected || !is_doubled || !signs.is_promising() || case.checks.is_selective() {
                 break;
             }
             if signs.is_significant() {

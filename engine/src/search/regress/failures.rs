@@ -8,12 +8,12 @@ use super::{Basis, Counts, Difference, Kind, Rates, Regress, Side};
 use crate::base::error::Error;
 use crate::process::judge::Ended;
 use crate::process::needed::without_needless_faults;
-use crate::stored::kmb::KmbFile;
+use crate::stored::kmb::Failure;
 
 /// Replays the files in both builds, and tells `found` one difference for each unlisted cause that this build shows.
 pub fn compare_failures(
     regress: &Regress<'_>,
-    files: &[KmbFile],
+    files: &[Failure],
     found: &mut dyn FnMut(Difference, Basis) -> Result<(), Error>,
 ) -> Result<Compared, Error> {
     let mut builds = regress.start_builds()?;

@@ -13,11 +13,11 @@ use scenarios::Scenario;
 use sim::Case;
 
 use crate::base::error::Error;
-use crate::execute::past_known::{brief, is_selective};
+use crate::execute::past_known::brief;
 use crate::process::judge::{Answer, COUNTED, Ended, Judge, Judged, PLAIN};
 use crate::process::subprocess::Limits;
 use crate::search::targets::Target;
-use crate::stored::kmb::KmbFile;
+use crate::stored::kmb::Failure;
 use crate::stored::known::Known;
 use crate::systems::SystemEntry;
 
@@ -86,7 +86,7 @@ pub struct Difference {
     /// How many of the compared cases flipped so.
     pub cases: usize,
     /// The minimized case, with its result in that build.
-    pub kmb: KmbFile,
+    pub kmb: Failure,
     /// How often its plan fails under fresh seeds.
     pub rates: Rates,
 }
@@ -116,9 +116,9 @@ pub enum Basis {
         runs: u64,
     },
     /// The earlier build shows the cause in this run, which goes on past other violations.
-    HiddenBefore(Box<KmbFile>),
+    HiddenBefore(Box<Failure>),
     /// Undecided: the earlier build breaks the rule in this run, but perhaps only as a consequence of other violations.
-    PerhapsAConsequence(Box<KmbFile>),
+    PerhapsAConsequence(Box<Failure>),
     /// The earlier build fails the same case with the same cause.
     SameBefore,
     /// Under significantly many fresh seeds, this build commits far fewer requests.
@@ -179,7 +179,7 @@ impl Builds<'_> {
     /// The same with their whole answers. This build gets this kind of request.
     fn ask(&mut self, case: &Case, kind: u8) -> Result<[Answer; 2], Error> {
         let [before, now] = [Side::Before, Side::Now].map(|side| self.case(side, case));
-        let [before, mut now] = [before, now].map(|case| if is_selective(&case) { brief(case) } else { case });
+        let [before, mut now] = [before, now].map(|case| if case.checks.is_selective() { brief(case) } else { case });
         if kind == COUNTED {
             now.marks.clone_from(&case.marks);
         }
@@ -187,7 +187,7 @@ impl Builds<'_> {
         self.judges[1].hand_over(&now, &[kind])?;
         let answers = [self.judges[0].answer()?, self.judges[1].answer()?];
         for (seen, Answer { judged, .. }) in self.seen.iter_mut().zip(&answers) {
-            seen.extend((judged.failed() && !is_selective(case)).then(|| judged.ended.clone()));
+            seen.extend((judged.failed() && !case.checks.is_selective()).then(|| judged.ended.clone()));
         }
         Ok(answers)
     }
@@ -301,7 +301,7 @@ impl Regress<'_> {
             let (here, there) = side.first(&flip.results);
             let is_own = self.is_own(builds, side, &here.ended);
             let counts = match side {
-                _ if is_selective(&flip.case) => side == Side::Now && is_own,
+                _ if flip.case.checks.is_selective() => side == Side::Now && is_own,
                 Side::Now => there.is_clean || is_own || survey.sooner(&here.ended).is_some(),
                 Side::Before => there.is_clean || is_own,
             };
@@ -313,7 +313,7 @@ impl Regress<'_> {
         for (_, flips) in &mut groups {
             flips.sort_by_key(|flip| {
                 let (here, there) = side.first(&flip.results);
-                let doubts = (is_selective(&flip.case), !there.is_clean, !signs::gets_further(there, here));
+                let doubts = (flip.case.checks.is_selective(), !there.is_clean, !signs::gets_further(there, here));
                 (doubts, flip.case.actions.len(), here.events)
             });
         }

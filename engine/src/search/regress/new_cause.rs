@@ -13,7 +13,7 @@ use crate::cases::cause::Cause;
 use crate::cases::seeds;
 use crate::execute::past_known::{brief, checking_only};
 use crate::process::judge::Ended;
-use crate::stored::kmb::KmbFile;
+use crate::stored::kmb::Failure;
 
 /// The earlier build runs at most so many of the cases that show the cause in this build.
 const CASES_MAX: usize = 30;
@@ -84,7 +84,7 @@ impl Regress<'_> {
         builds: &mut Builds<'_>,
         flips: &[&Flip],
         small: &Case,
-    ) -> Result<Result<KmbFile, u64>, Error> {
+    ) -> Result<Result<Failure, u64>, Error> {
         let ended = &flips[0].results[1].ended;
         let (checked, seeds) = match ended {
             Ended::Violated(cause) if self.is_local(ended) => (cause.to_string(), SEEDS),

@@ -4,8 +4,7 @@
 use std::collections::BTreeMap;
 
 use serde::Serialize;
-use sim::world::input::encoding::without_draws;
-use sim::{Action, Case, When};
+use sim::{Case, RunOptions};
 
 use super::directed::Directed;
 use super::progress::Setback;
@@ -13,14 +12,15 @@ use super::signs::{Signs, gets_further, wrong_at};
 use super::{Builds, Regress, Side};
 use crate::base::error::Error;
 use crate::cases::{crash, seeds};
-use crate::execute::past_known::{input_past, input_showing};
+use crate::execute::executor::Job;
+use crate::execute::past_known::{case_past, case_showing};
 use crate::execute::tally::Tally;
 use crate::process::judge::{Answer, COUNTED, Ended, Judged, PLAIN};
 use crate::search::explore::Exploration;
 use crate::search::fuzzing::WITH_STEPS_MAX;
 use crate::search::mutator::Mutator;
 use crate::search::targets::Target;
-use crate::stored::kmb::{KmbFile, Origin};
+use crate::stored::kmb::{Failure, Origin};
 use crate::stored::known::{Entry, Known};
 use crate::systems::Engine;
 
@@ -70,8 +70,6 @@ pub struct Counts {
     pub stops_at_known: bool,
     /// The further cases that only this build ran, since they showed nothing new.
     pub further: u64,
-    /// The cases that were left out, since the earlier build's vopr is too old to read them.
-    pub too_new: u64,
 }
 
 impl Counts {
@@ -99,11 +97,9 @@ pub(super) struct Survey {
     /// Whether most runs of a library differ.
     pub is_shifted: bool,
     /// The causes that the earlier build showed only after another cause, each with a run that does.
-    pub hidden: BTreeMap<Ended, KmbFile>,
+    pub hidden: BTreeMap<Ended, Failure>,
     /// The deaths of this build that were no crash.
     hangs: u64,
-    /// Whether the earlier build can read rounds, once it has answered.
-    has_rounds: Option<bool>,
     /// The events of the runs in both builds, as a measure of their cost.
     events: u64,
     /// The listed causes, and all that the earlier build has shown.
@@ -122,8 +118,7 @@ impl Survey {
             progress(scenario.name);
             let mut tally = Tally::default();
             for iteration in 0..regress.iterations {
-                let (input, origin) = exploration.numbered(scenario, iteration);
-                let case = Case::from(input);
+                let Job { case, origin, .. } = exploration.numbered(scenario, iteration);
                 let Some([before, now]) = survey.add(builds, &case, origin, COUNTED)? else { continue };
                 if let Some((run, fates)) = now.counted {
                     tally.merge(run);
@@ -228,7 +223,7 @@ impl Survey {
                 && !matches!(now.judged.ended, Ended::Died(_))
             {
                 // Only in this process can the mutator see the sites of the run.
-                engine.run(&builds.case(Side::Now, &target.case(&[], &data[..size])), false);
+                engine.run(&builds.case(Side::Now, &target.case(&[], &data[..size])), RunOptions::PLAIN);
                 mutator.saw_run(&data[..size], &engine, !before.judged.is_clean);
             }
         }
@@ -253,8 +248,8 @@ impl Survey {
         target: &Target,
         input: &[u8],
     ) -> Result<Option<[Answer; 2]>, Error> {
-        let (decoded, origin) = target.decoded(&[], input);
-        self.add(builds, &decoded.into(), origin, PLAIN)
+        let Job { case, origin, .. } = target.decoded(&[], input);
+        self.add(builds, &case, origin, PLAIN)
     }
 
     /// Runs a case in both builds, unless there were too many deaths.
@@ -265,20 +260,12 @@ impl Survey {
         origin: Origin,
         kind: u8,
     ) -> Result<Option<[Answer; 2]>, Error> {
-        if !self.can_be_read(builds, case)? {
-            self.counts.too_new += 1;
-            return Ok(None);
-        }
         let counts = &mut self.counts;
         if self.hangs >= DEATHS_MAX {
             counts.left_out += 1;
             return Ok(None);
         }
-        let (mut case, mut answers, plain) = (case, builds.ask(case, kind)?, without_draws(case));
-        // A build of an earlier release leaves that phase out, so an old bug in it would look like a regression.
-        if !answers[0].has_failover && plain != *case {
-            (case, answers) = (&plain, builds.ask(&plain, kind)?);
-        }
+        let answers = builds.ask(case, kind)?;
         let first = answers.each_ref().map(|it| it.judged.clone());
         let [before, now] = &first;
         counts.add(&first);
@@ -293,20 +280,6 @@ impl Survey {
             self.flips.push(Flip { case: case.clone(), origin, results: first.clone(), first });
         }
         Ok(Some(answers))
-    }
-
-    /// Whether the earlier build knows all actions of a case.
-    fn can_be_read(&mut self, builds: &mut Builds<'_>, case: &Case) -> Result<bool, Error> {
-        let is_recent = |it: &Action| it.when == When::InOrder || it.what.is_for_libraries();
-        if !case.actions.iter().any(is_recent) {
-            return Ok(true);
-        }
-        if self.has_rounds.is_none() {
-            let without = builds.case(Side::Before, &Case { actions: Vec::new(), ..case.clone() });
-            builds.judges[0].hand_over(&without, &[PLAIN])?;
-            self.has_rounds = Some(builds.judges[0].answer()?.has_rounds);
-        }
-        Ok(self.has_rounds == Some(true))
     }
 
     fn note_death(&mut self, now: &Judged) {
@@ -331,7 +304,7 @@ impl Survey {
         first: &[Judged; 2],
     ) -> Result<(), Error> {
         let Ended::Violated(ended_at) = &first[1].ended else { return Ok(()) };
-        let past = input_past(builds.system, &case.into(), ended_at, &self.older).map(Case::from);
+        let past = case_past(builds.system, case, ended_at, &self.older);
         let Some(past) = past.filter(|_| self.older.covers(ended_at) && !self.counts.stops_at_known) else {
             return Ok(());
         };
@@ -346,7 +319,7 @@ impl Survey {
         self.note_death(now);
         let older = self.older.clone();
         let showing = |run: &Judged| match &run.ended {
-            Ended::Violated(behind) => input_showing(case.into(), behind, &older).into(),
+            Ended::Violated(behind) => case_showing(case.clone(), behind, &older),
             _ => past.clone(),
         };
         if before.failed() && !self.hidden.contains_key(&before.ended) {

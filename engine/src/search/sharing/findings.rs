@@ -11,7 +11,8 @@ use crate::campaigns::data_dir::FILES_MAX;
 use crate::search::sharing::layout::{self, FINDINGS, MINIMIZED};
 use crate::search::sharing::skipped::Skipped;
 use crate::search::sharing::store::{Got, Listed, Store};
-use crate::stored::kmb::{self, FILE_BYTES_MAX, KmbFile};
+use crate::stored::by_system::is_of_tested;
+use crate::stored::kmb::{self, FILE_BYTES_MAX, Failure};
 
 /// The number of findings that are read in a round.
 const OF_A_ROUND: usize = 256;
@@ -22,8 +23,8 @@ const BYTES_MAX: u64 = 256 << 20;
 pub fn read(store: &Store, name: &str) -> io::Result<Got> {
     let got = store.get(&format!("{FINDINGS}/{name}"), FILE_BYTES_MAX as u64)?;
     let Got::Bytes(bytes) = &got else { return Ok(got) };
-    Ok(match KmbFile::decode(bytes).map(|kmb| layout::finding_of(&kmb)) {
-        Ok(own) if own == name || layout::minimized(&own) == name => got,
+    Ok(match Failure::decode(bytes).map(|kmb| layout::findings_of(&kmb)) {
+        Ok(own) if own.iter().any(|own| own == name || layout::minimized(own) == name) => got,
         Ok(_) => Got::Unreadable("of another system or cause than its name says".to_string()),
         // The advice after the reason is for a file of the user's own.
         Err(error) => {
@@ -67,9 +68,9 @@ impl Findings {
     pub fn add(&mut self, file: &Path, is_new: bool) {
         // The log may contain any path, so the file is looked up in the data directory only.
         let file = self.directory.join(file.file_name().unwrap_or_default());
-        let Ok(kmb) = KmbFile::read_stored(&file) else { return };
-        let name = layout::finding_of(&kmb);
-        if !name.starts_with(&self.group) || (is_new && !self.saved.insert(name.clone())) {
+        let Ok(kmb) = Failure::read_stored(&file) else { return };
+        let Some(name) = layout::findings_of(&kmb).into_iter().find(|it| it.starts_with(&self.group)) else { return };
+        if !is_of_tested(&kmb) || (is_new && !self.saved.insert(name.clone())) {
             return;
         }
         // A worker replays the files of a cause before it saves another, so the earlier ones do not show it any more.
@@ -143,7 +144,9 @@ impl Findings {
             Got::Bytes(bytes) => {
                 self.bytes_read += bytes.len() as u64;
                 let file = self.directory.join(layout::received(name));
-                if !self.own.contains_key(name) && kmb::read_stored(&file).ok().is_none_or(|there| there != bytes) {
+                // All clusters have had one group in stores of earlier releases.
+                let is_due = !self.own.contains_key(name) && Failure::decode(&bytes).is_ok_and(|it| is_of_tested(&it));
+                if is_due && kmb::read_stored(&file).ok().is_none_or(|there| there != bytes) {
                     files::write(&file, Existing::Own, &bytes)
                         .map_err(|error| io::Error::other(format!("cannot write {}: {error}", file.display())))?;
                     self.tally.1 += 1;

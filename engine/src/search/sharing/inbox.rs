@@ -64,9 +64,9 @@ pub struct Inbox {
 }
 
 impl Inbox {
-    /// The state of a worker with this system and these bugs.
-    pub fn new(system: &str, bugs: &[String], folder: Option<PathBuf>) -> Self {
-        let (group, slots, news) = (layout::group(system, bugs), Slots::default(), News::default());
+    /// The state of a worker whose campaign has this group in the store.
+    pub fn new(group: String, folder: Option<PathBuf>) -> Self {
+        let (slots, news) = (Slots::default(), News::default());
         Inbox { group, folder, focus: None, looked: None, taken: 0, batch: None, handed: None, slots, news }
     }
 

@@ -6,13 +6,15 @@ use std::num::NonZeroU16;
 
 use crate::campaigns::campaign_log::parse_name;
 use crate::search::targets::Target;
-use crate::stored::kmb::KmbFile;
+use crate::stored::kmb::Failure;
 use crate::stored::packed::is_plain_name;
 
 /// The folder of all objects. Its number is the version of the layout.
 pub const ROOT: &str = "vopr-1";
 /// The object with which a campaign tests the store.
 pub const PROBE: &str = "vopr-1/probe";
+/// The object that names the first cluster of servers. That one has the group of its system.
+pub const FIRST_CLUSTER: &str = "vopr-1/first-cluster";
 /// The folder of findings.
 pub const FINDINGS: &str = "vopr-1/findings";
 /// The folder of logs.
@@ -31,12 +33,18 @@ fn label(name: &str, more: &str) -> String {
     format!("{}-{}", if letters.is_empty() { "x" } else { letters }, digits(&format!("{name}\n{more}")))
 }
 
-/// The name of all that is about this system with these planted bugs.
-pub fn group(system: &str, bugs: &[String]) -> String {
+/// The name of all that is about this system with these planted bugs. `cluster` is the path of a further cluster.
+pub fn group(system: &str, bugs: &[String], cluster: Option<&str>) -> String {
     let mut bugs = bugs.to_vec();
     bugs.sort();
     bugs.dedup();
-    label(system, &bugs.join(","))
+    label(
+        system,
+        &[&*bugs.join(",")].into_iter().chain(cluster).collect::<Vec<_>>().join(
+            "
+",
+        ),
+    )
 }
 
 /// The folders of a target's inputs and of its seats. `scenario_file` is the text of the file that the target is read from.
@@ -49,10 +57,12 @@ pub fn finding(group: &str, cause_id: &str) -> String {
     format!("{group}-{cause_id}.kmb")
 }
 
-/// The name that a file has in a store. Deaths have no cause, so one of each scenario is kept.
-pub fn finding_of(kmb: &KmbFile) -> String {
+/// The name that a file has in a store, if its cluster is the first one there, and if it is a further one. Deaths have
+/// no cause, so one of each scenario is kept.
+pub fn findings_of(kmb: &Failure) -> [String; 2] {
     let id = kmb.cause().map_or_else(|| format!("died-{}", digits(&kmb.case.scenario)), |cause| cause.id());
-    finding(&group(&kmb.case.system, &kmb.case.bugs), &id)
+    let cluster = kmb.cluster.as_ref().map(|it| &*it.id.file);
+    [None, cluster].map(|cluster| finding(&group(&kmb.case.system, &kmb.case.bugs, cluster), &id))
 }
 
 /// The name of the minimized finding beside this one.

@@ -17,9 +17,10 @@ use std::time::{Duration, Instant};
 use tempfile::TempDir;
 
 use crate::base::error::Error;
-use crate::base::files;
 use crate::base::terminal::{DOUBTFUL, styled, tell};
+use crate::base::{files, system_file};
 use crate::search::targets::Target;
+use crate::stored::kmb::cluster_id::ClusterId;
 use findings::Findings;
 use inbox::News;
 use inputs::Exchange;
@@ -27,7 +28,7 @@ use rounds::{Event, Rounds};
 use seats::Seats;
 use short_log::ShortLog;
 use skipped::Skipped;
-use store::Store;
+use store::{Got, Store};
 
 mod findings;
 pub mod fleet;
@@ -106,7 +107,8 @@ impl Sharing {
         let temporary = std::env::temp_dir();
         let no_room = |error| Error::io("write to", &temporary, &error, "set TMPDIR to another folder");
         let scratch = files::temporary().tempdir_in(&temporary).map_err(no_room)?;
-        let group = layout::group(member.system, member.bugs);
+        let group =
+            layout::group(member.system, member.bugs, further_cluster(&store, &probed, member.system).as_deref());
         let text = member.scenario_file.map(|file| files::read_toml(file, "a scenario file")).transpose()?;
         let (mut exchanges, mut folders) = (Vec::new(), Vec::new());
         for (index, target) in member.targets.iter().enumerate() {
@@ -155,6 +157,11 @@ impl Sharing {
     /// The folder in which a worker finds the inputs that arrive for a target.
     pub(crate) fn inbox(&self, target: usize) -> PathBuf {
         self.scratch.path().join(target.to_string())
+    }
+
+    /// The name of all that is about its system in the store.
+    pub(crate) fn group(&self) -> String {
+        self.group.clone()
     }
 
     /// The file in which workers find the campaign's focus.
@@ -214,6 +221,13 @@ impl Sharing {
 
 fn cannot_share(url: &str, why: &str) -> Error {
     Error::Io(format!("cannot share through {url}: {why}; check --share and the access to it"))
+}
+
+/// The path of the tested cluster, if the store has had another one first. A store that is away cannot say so.
+fn further_cluster(store: &Store, probed: &io::Result<()>, system: &str) -> Option<String> {
+    let own = ClusterId::named().filter(|_| probed.is_ok() && system == system_file::SYSTEM)?.file;
+    store.create(layout::FIRST_CLUSTER, own.as_bytes()).ok()?;
+    matches!(store.get(layout::FIRST_CLUSTER, 4096), Ok(Got::Bytes(first)) if first != own.as_bytes()).then_some(own)
 }
 
 /// Tests that the store can be written, and that it creates an object only once.

@@ -19,7 +19,7 @@ use super::store::Store;
 use crate::campaigns::campaign_log::{Counted, Line, Progress, Record, Started};
 use crate::campaigns::data_dir::{Directory, Sums};
 use crate::search::mutator::focus::Focus;
-use crate::stored::kmb::KmbFile;
+use crate::stored::kmb::Failure;
 use crate::stored::packed::is_plain_name;
 
 const FOLDER: &str = "vopr-1/inputs/group/target";
@@ -58,7 +58,7 @@ impl Machine {
     }
 
     fn finds(&mut self, slots: &[u16]) -> &mut Self {
-        let mut inbox = Inbox::new("vsr", &[], None);
+        let mut inbox = Inbox::new(String::new(), None);
         self.run(&mut inbox, &slots.iter().flat_map(|slot| slot.to_le_bytes()).collect::<Vec<_>>());
         self.exchange.hear(inbox.take_news());
         self
@@ -73,7 +73,7 @@ impl Machine {
         self.exchange.begin_round();
         loop {
             self.exchange.go_on(&self.store, &mut self.skipped, |_| ()).unwrap();
-            let (mut inbox, mut data) = (Inbox::new("vsr", &[], Some(self.scratch.path().into())), [0; 64]);
+            let (mut inbox, mut data) = (Inbox::new(String::new(), Some(self.scratch.path().into())), [0; 64]);
             while let Some(size) = inbox.next(&mut data) {
                 self.run(&mut inbox, &data[..size]);
             }
@@ -204,7 +204,7 @@ fn nothing_is_written_through_a_link_or_where_the_store_is_missing() {
 #[test]
 fn names_are_plain_and_tell_systems_and_bugs_apart() {
     let group =
-        |system, bugs: &[&str]| layout::group(system, &bugs.iter().map(ToString::to_string).collect::<Vec<_>>());
+        |system, bugs: &[&str]| layout::group(system, &bugs.iter().map(ToString::to_string).collect::<Vec<_>>(), None);
     assert_eq!(group("vsr", &[]), format!("vsr-{}", &blake3::hash(b"vsr\n").to_hex()[..12]));
     assert_eq!(group("vsr", &["a", "b"]), group("vsr", &["b", "a"]));
     let groups = [group("vsr", &[]), group("vsr", &["a"]), group("v+sr", &[]), group("../_", &[])];
@@ -231,7 +231,7 @@ impl Seated {
         let scratch = tempdir().unwrap();
         let file = scratch.path().join("focus");
         let seats = Seats::new(jobs, Duration::from_mins(5), SEATS.map(String::from).into(), file.clone());
-        let worker = Inbox::new("vsr", &[], None).with_focus(file);
+        let worker = Inbox::new(String::new(), None).with_focus(file);
         Seated { seats, worker, skipped: Skipped::default(), _scratch: scratch }
     }
 
@@ -296,16 +296,20 @@ struct Finder {
 }
 
 /// A failure; files of other numbers have the same cause.
-fn failure(number: u64) -> KmbFile {
-    let mut kmb = KmbFile::decode(include_bytes!("../../../../corpus/regressions/view-led-twice.kmb")).unwrap();
+fn failure(number: u64) -> Failure {
+    let mut kmb = Failure::decode(include_bytes!("../../../../corpus/regressions/view-led-twice.kmb")).unwrap();
     kmb.case.seed = number;
     kmb
 }
 
+fn name_of(failure: &Failure) -> String {
+    layout::findings_of(failure)[0].clone()
+}
+
 impl Finder {
     fn new() -> Self {
-        let (directory, case) = (tempdir().unwrap(), failure(0).kmb.case);
-        let findings = Findings::new(directory.path().into(), layout::group(&case.system, &case.bugs));
+        let (directory, case) = (tempdir().unwrap(), failure(0).case);
+        let findings = Findings::new(directory.path().into(), layout::group(&case.system, &case.bugs, None));
         Finder { directory, findings, skipped: Skipped::default() }
     }
 
@@ -323,9 +327,9 @@ impl Finder {
 #[test]
 fn the_first_finding_of_a_cause_stays_until_it_is_stale_or_damaged() {
     let root = tempdir().unwrap();
-    let (store, name) = (store(&root), layout::finding_of(&failure(0)));
+    let (store, name) = (store(&root), name_of(&failure(0)));
     let object = root.path().join(FINDINGS).join(&name);
-    let stored = || KmbFile::read(&object).unwrap().case.seed;
+    let stored = || Failure::read(&object).unwrap().case.seed;
     Finder::new().finds(1).finds(2).round(&store);
     let mut second = Finder::new();
     second.finds(3).round(&store);
@@ -345,7 +349,7 @@ fn a_finding_under_the_name_of_another_system_is_skipped() {
     let root = tempdir().unwrap();
     let (store, mut other) = (store(&root), failure(0));
     other.case.bugs.push("skipped-fsync".to_string());
-    for name in [layout::finding_of(&failure(0)), layout::finding_of(&other)] {
+    for name in [name_of(&failure(0)), name_of(&other)] {
         store.put(&format!("{FINDINGS}/{name}"), &other.encode().unwrap()).unwrap();
     }
     let mut finder = Finder::new();

@@ -1,56 +1,33 @@
-//! The `.kmb` file: a case, where it came from, and what happened when it was run. docs/reference/formats.md has the bytes.
-//!
-//! Reading one is reading untrusted input: its size is bounded before a byte is read, nothing is allocated on the word of
-//! a length field, and each way to be malformed has its own one-line error.
+//! A failure: a case, where it came from, and what happened when it was run. A `.kmb` file holds one.
 
-pub(crate) mod provenance;
+pub mod cluster_id;
+mod format;
+pub mod provenance;
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::fmt;
 use std::fs::File;
 use std::io::Read;
-use std::ops::{Deref, DerefMut};
 use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
-use sim::plan::ACTIONS_MAX;
-use sim::plan::label::Label;
-use sim::world::input::encoding::without_draws;
-use sim::world::input::stored_steps;
-use sim::{Action, ActionKind, Case, Outcome, Verdict};
+use sim::{Case, Outcome, Verdict};
 
+use crate::base::clock::Clock;
 use crate::base::files;
-use crate::cases::cause::{Cause, Stepped};
+use crate::base::version::VERSION;
+use crate::cases::cause::Cause;
 use crate::cases::limits;
 use crate::cases::needs::Needs;
-use crate::cases::revision::REVISION;
 use crate::cases::violation::Violation;
+use crate::migrate::revision::REVISION;
+pub use format::{FILE_BYTES_MAX, FORMAT_VERSION, HEADER_BYTES, KmbError, MAGIC};
 use provenance::Provenance;
-
-/// The first bytes of every file.
-pub const MAGIC: [u8; 8] = files::FAILURE_MAGIC;
-/// The version of the format.
-pub const FORMAT_VERSION: u16 = 5;
-/// A file is written in the lowest version that holds its content, so that earlier versions of vopr read it, too.
-const VERSION_WITHOUT_STEPS: u16 = 4;
-const VERSION_WITHOUT_NOTES: u16 = 3;
-const VERSION_WITHOUT_IGNORED: u16 = 2;
-/// No file is larger than this.
-pub const FILE_BYTES_MAX: usize = 1 << 20;
-/// Magic, version, length, CRC-32, BLAKE3.
-pub const HEADER_BYTES: usize = 8 + 2 + 4 + 4 + 32;
 
 /// No raw input in a file is longer than this.
 const INPUT_BYTES_MAX: usize = 1 << 16;
-const CODEC: bincode::config::Configuration<
-    bincode::config::LittleEndian,
-    bincode::config::Varint,
-    bincode::config::Limit<FILE_BYTES_MAX>,
-> = bincode::config::standard().with_limit::<FILE_BYTES_MAX>();
 
-/// What a file of any version holds.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Kmb {
+/// All that a file holds.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Failure {
     /// The version of vopr that wrote it.
     pub vopr_version: String,
     /// The version of the system under test.
@@ -63,47 +40,19 @@ pub struct Kmb {
     pub expected: Option<Violation>,
     /// The digest of the trace; `None` likewise.
     pub digest: Option<u64>,
-}
-
-/// All that a file holds: a [`Kmb`], and the notes that follow it from version 4 on. What writes a file, or asks for its cause,
-/// takes this.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct KmbFile {
-    /// The case, and what happened when it was run.
-    pub kmb: Kmb,
     /// The [step](Cause::step) that broke the invariant.
     pub step: Option<String>,
-    /// The [revision](REVISION) of the simulator that ran it; earlier releases do not say.
+    /// The [revision](REVISION) of the simulator that ran it; the oldest files do not say.
     pub revision: Option<u32>,
+    /// The cluster of servers on which it was found. [`Failure::encode`] fills this in.
+    pub cluster: Option<Box<Provenance>>,
+    /// Whether the plan is minimized, and each of its faults has come.
+    pub is_minimized: bool,
+    /// Whether the user has said that the bug is fixed, although no replay can show that.
+    pub is_marked_fixed: bool,
+    /// The name of the case when it was migrated, and the name that it had before.
+    pub renamed: Option<[String; 2]>,
 }
-
-impl Deref for KmbFile {
-    type Target = Kmb;
-
-    fn deref(&self) -> &Kmb {
-        &self.kmb
-    }
-}
-
-impl DerefMut for KmbFile {
-    fn deref_mut(&mut self) -> &mut Kmb {
-        &mut self.kmb
-    }
-}
-
-/// A file without notes.
-impl From<Kmb> for KmbFile {
-    fn from(kmb: Kmb) -> Self {
-        KmbFile { kmb, step: None, revision: None }
-    }
-}
-
-/// The end of a file of version 4: texts by name. A further name needs no new version.
-pub(super) type Notes = BTreeMap<String, String>;
-const STEP: &str = "step";
-const REVISION_NOTE: &str = "revision";
-/// The texts of the labels in the case, as a JSON list.
-const LABELS: &str = "labels";
 
 /// Where a case came from.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -124,68 +73,6 @@ pub enum Origin {
     },
 }
 
-/// Why bytes are not a `.kmb` file that can be used.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum KmbError {
-    /// More than [`FILE_BYTES_MAX`].
-    TooLarge,
-    /// The file ends before its header does.
-    TooShort(usize),
-    /// The magic is missing.
-    NotAKmb,
-    /// A version that this vopr does not know.
-    Version(u16),
-    /// The stated length is not the length.
-    Length {
-        /// The stated length of the body.
-        stated: u64,
-        /// The length that is there.
-        found: u64,
-    },
-    /// The CRC-32 does not fit.
-    Damaged,
-    /// The body does not decode.
-    Malformed(String),
-    /// The body ends before the file does.
-    TrailingBytes(usize),
-    /// The BLAKE3 in the header is not that of the case.
-    WrongCase,
-    /// It decodes to a case that cannot be run.
-    OutOfBounds(String),
-}
-
-impl fmt::Display for KmbError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            KmbError::TooLarge => write!(f, "larger than {FILE_BYTES_MAX} bytes, so not a .kmb file"),
-            KmbError::TooShort(length) => {
-                write!(f, "cut off: {length} bytes, and the header alone has {HEADER_BYTES}; copy it again")
-            }
-            KmbError::NotAKmb => {
-                write!(f, "not a .kmb file (for a raw fuzzer input, say of which target: --target NAME)")
-            }
-            KmbError::Version(version) if *version > FORMAT_VERSION => {
-                write!(f, ".kmb version {version}; this vopr reads version {FORMAT_VERSION}, use a newer one")
-            }
-            KmbError::Version(version) => {
-                write!(f, ".kmb version {version}, older than all that vopr reads; find the failure again")
-            }
-            KmbError::Length { stated, found } => {
-                write!(f, "cut off or overlong: the body has {found} bytes instead of {stated}; copy it again")
-            }
-            KmbError::Damaged => write!(f, "damaged: the checksum does not fit the content; copy it again"),
-            KmbError::Malformed(why) => write!(f, "malformed: {why}; it was not written by vopr"),
-            KmbError::TrailingBytes(count) => {
-                write!(f, "malformed: {count} bytes after the end; it was not written by vopr")
-            }
-            KmbError::WrongCase => write!(f, "the case is not the one named in the header; it was edited"),
-            KmbError::OutOfBounds(why) => write!(f, "cannot be run: {why}"),
-        }
-    }
-}
-
-impl std::error::Error for KmbError {}
-
 /// Why a file could not be read.
 #[derive(Debug)]
 pub enum ReadError {
@@ -195,56 +82,38 @@ pub enum ReadError {
     Content(KmbError),
 }
 
-impl Kmb {
-    /// A file about the violation in `outcome`, or about no violation if there is none in it.
+impl Failure {
+    /// The violation in `outcome`, or no violation if there is none in it.
     pub fn new(case: Case, system_version: &str, origin: Origin, outcome: Option<&Outcome>) -> Self {
         let violation = outcome.and_then(|outcome| match &outcome.verdict {
             Verdict::Violated(violation) => Some(violation),
             Verdict::Passed | Verdict::Vacuous(_) => None,
         });
-        Kmb {
-            vopr_version: crate::base::version::VERSION.to_string(),
+        Failure {
+            vopr_version: VERSION.to_string(),
             system_version: system_version.to_string(),
             case,
             origin,
             expected: violation.map(Violation::from),
             digest: outcome.map(|outcome| outcome.digest),
+            step: outcome.and_then(|outcome| Cause::of(outcome)?.step),
+            revision: Some(REVISION),
+            cluster: None,
+            is_minimized: false,
+            is_marked_fixed: false,
+            renamed: None,
         }
     }
 
-    /// The case's name in every list: the first twelve digits of its BLAKE3. The failover phase is left out, so that
-    /// a seed or an input has the name that it had in earlier releases.
+    /// The case's name in every list: twelve digits of a hash. What a seed draws besides its scenario is left out.
     pub fn name(&self) -> String {
-        blake3::Hash::from_bytes(case_hash(&without_draws(&self.case))).to_hex()[..12].to_string()
+        let name = format::name_of(&self.case);
+        self.renamed.as_ref().filter(|[then, _]| *then == name).map_or(name, |[_, before]| before.clone())
     }
 
-    /// What the bytes of a file mean, without its notes.
-    #[inline]
-    pub fn decode(bytes: &[u8]) -> Result<Self, KmbError> {
-        KmbFile::decode(bytes).map(|file| file.kmb)
-    }
-
-    /// Reads a file that the user named, without its notes.
-    pub fn read(path: &Path) -> Result<Self, ReadError> {
-        KmbFile::read(path).map(|file| file.kmb)
-    }
-
-    /// Reads a file of a data directory, without its notes.
-    pub fn read_stored(path: &Path) -> Result<Self, ReadError> {
-        KmbFile::read_stored(path).map(|file| file.kmb)
-    }
-}
-
-impl KmbFile {
-    /// [`Kmb::new`], with the notes.
-    pub fn new(case: Case, system_version: &str, origin: Origin, outcome: Option<&Stepped>) -> Self {
-        let kmb = Kmb::new(case, system_version, origin, outcome.map(Deref::deref));
-        KmbFile::of_this_revision(kmb, outcome.and_then(|outcome| Cause::of(outcome)?.step))
-    }
-
-    /// The file of a case that this simulator ran.
-    pub fn of_this_revision(kmb: Kmb, step: Option<String>) -> Self {
-        KmbFile { kmb, step, revision: Some(REVISION) }
+    /// The clock of its run.
+    pub fn clock(&self) -> Clock {
+        Clock(self.cluster.as_ref().map_or(1, |it| it.speed.into()))
     }
 
     /// The cause of the violation that it expects.
@@ -253,7 +122,7 @@ impl KmbFile {
     }
 
     /// Whether another file has the same failure, and so this one may take its place. The file of a crash has no cause.
-    pub fn has_failure_of(&self, other: &KmbFile) -> bool {
+    pub fn has_failure_of(&self, other: &Failure) -> bool {
         let is_same = match (self.cause(), other.cause()) {
             (Some(own), Some(other)) => own.without_needs() == other.without_needs(),
             (Some(_), None) => false,
@@ -268,130 +137,30 @@ impl KmbFile {
     }
 
     /// Whether a run ended at the cause that the file expects. A file without a step fits any step.
-    pub fn is_reproduced_by(&self, outcome: &Stepped) -> bool {
+    pub fn is_reproduced_by(&self, outcome: &Outcome) -> bool {
         let (Some(expected), Verdict::Violated(violation)) = (&self.expected, &outcome.verdict) else { return false };
         let fits_any = self.step.is_none() || self.needs().is_some();
         expected.matches(violation) && (fits_any || self.step == outcome.step.map(|step| step.to_string()))
     }
 
-    /// The bytes of the file. A file of servers also records the cluster that this process runs.
+    /// The bytes of the file. A new failure of servers also records the cluster that this process runs.
     pub fn encode(&self) -> Result<Vec<u8>, KmbError> {
-        self.encode_with(provenance::notes(Provenance::of_new(self).as_ref()))
+        let new = self.cluster.is_none().then(|| Provenance::of_new(self)).flatten();
+        format::encode(self, self.cluster.as_deref().or(new.as_ref()))
     }
 
-    /// The bytes of the file, with these further notes.
-    pub(crate) fn encode_with(&self, mut notes: Notes) -> Result<Vec<u8>, KmbError> {
-        let malformed = |error: bincode::error::EncodeError| KmbError::Malformed(error.to_string());
-        let mut body = bincode::serde::encode_to_vec(&self.kmb, CODEC).map_err(malformed)?;
-        let revision = self.revision.map(|number| number.to_string());
-        let own = [(STEP, self.step.clone()), (REVISION_NOTE, revision), (LABELS, labels_of(&self.case))];
-        notes.extend(own.into_iter().filter_map(|(name, text)| Some((name.to_string(), text?))));
-        let mut version = VERSION_WITHOUT_IGNORED;
-        if !self.case.ignored.is_empty() || !notes.is_empty() {
-            body.extend(bincode::serde::encode_to_vec(&self.case.ignored, CODEC).map_err(malformed)?);
-            version = VERSION_WITHOUT_NOTES;
-        }
-        let has_steps = stored_steps(&self.case).is_some();
-        if !notes.is_empty() || has_steps {
-            body.extend(bincode::serde::encode_to_vec(&notes, CODEC).map_err(malformed)?);
-            version = if has_steps { FORMAT_VERSION } else { VERSION_WITHOUT_STEPS };
-        }
-        if HEADER_BYTES + body.len() > FILE_BYTES_MAX {
-            return Err(KmbError::TooLarge);
-        }
-        let mut bytes = Vec::with_capacity(HEADER_BYTES + body.len());
-        bytes.extend_from_slice(&MAGIC);
-        bytes.extend_from_slice(&version.to_le_bytes());
-        bytes.extend_from_slice(&(body.len() as u32).to_le_bytes());
-        bytes.extend_from_slice(&crc32fast::hash(&body).to_le_bytes());
-        bytes.extend_from_slice(&case_hash(&self.case));
-        bytes.extend_from_slice(&body);
-        Ok(bytes)
+    /// The bytes for another process, which has to get just what this one has read or made.
+    pub fn encode_as_it_is(&self) -> Result<Vec<u8>, KmbError> {
+        format::encode(self, self.cluster.as_deref())
     }
 
-    /// What the bytes of a file mean.
+    /// What the bytes of a file of any version mean.
     #[inline]
     pub fn decode(bytes: &[u8]) -> Result<Self, KmbError> {
-        KmbFile::decode_with_notes(bytes).map(|(kmb, _)| kmb)
+        format::decode(bytes)
     }
 
-    /// The same, with the notes for which this type has no field.
-    #[inline]
-    pub(crate) fn decode_with_notes(bytes: &[u8]) -> Result<(Self, Notes), KmbError> {
-        if bytes.len() > FILE_BYTES_MAX {
-            return Err(KmbError::TooLarge);
-        }
-        if !bytes.starts_with(&MAGIC[..bytes.len().min(MAGIC.len())]) || bytes.is_empty() {
-            return Err(KmbError::NotAKmb);
-        }
-        let Some((header, body)) = bytes.split_at_checked(HEADER_BYTES) else {
-            return Err(KmbError::TooShort(bytes.len()));
-        };
-        let version = u16::from_le_bytes([header[8], header[9]]);
-        if !(VERSION_WITHOUT_IGNORED..=FORMAT_VERSION).contains(&version) {
-            return Err(KmbError::Version(version));
-        }
-        let stated = u32::from_le_bytes([header[10], header[11], header[12], header[13]]);
-        if stated as usize != body.len() {
-            return Err(KmbError::Length { stated: stated.into(), found: body.len() as u64 });
-        }
-        if u32::from_le_bytes([header[14], header[15], header[16], header[17]]) != crc32fast::hash(body) {
-            return Err(KmbError::Damaged);
-        }
-        let (kmb, notes, case) = KmbFile::read_body(body, version)?;
-        kmb.check()?;
-        if case.is_none_or(|case| header[18..] != *case.as_bytes()) {
-            return Err(KmbError::WrongCase);
-        }
-        Ok((kmb, notes))
-    }
-
-    /// Reads a body. From version 3 on, the violations that the run ignores follow; from version 4 on, the notes. Also returns
-    /// the hash of the case as it stands there ([`KmbFile::case_bytes`]).
-    #[inline]
-    fn read_body(body: &[u8], version: u16) -> Result<(Self, Notes, Option<blake3::Hash>), KmbError> {
-        let malformed =
-            |error: bincode::error::DecodeError| KmbError::Malformed(error.to_string().escape_debug().to_string());
-        let (kmb, length): (Kmb, usize) = bincode::serde::decode_from_slice(body, CODEC).map_err(malformed)?;
-        let mut kmb = KmbFile::from(kmb);
-        let (body, mut rest) = body.split_at(length);
-        let mut hasher = blake3::Hasher::new();
-        let case = kmb.case_bytes(body).map(|case| hasher.update(case)).is_some();
-        if version > VERSION_WITHOUT_IGNORED {
-            let length;
-            (kmb.case.ignored, length) = bincode::serde::decode_from_slice(rest, CODEC).map_err(malformed)?;
-            let (ignored, after) = rest.split_at(length);
-            hasher.update(if kmb.case.ignored.is_empty() { &[] } else { ignored });
-            rest = after;
-        }
-        let mut notes = Notes::new();
-        if version > VERSION_WITHOUT_NOTES {
-            let length;
-            (notes, length) = bincode::serde::decode_from_slice(rest, CODEC).map_err(malformed)?;
-            kmb.step = notes.remove(STEP);
-            let texts = notes.remove(LABELS).and_then(|list| serde_json::from_str::<Vec<String>>(&list).ok());
-            for text in texts.iter().flatten().take(2 * ACTIONS_MAX) {
-                Label::of(text);
-            }
-            kmb.revision = notes.get(REVISION_NOTE).and_then(|text| text.parse().ok());
-            rest = &rest[length..];
-        }
-        if !rest.is_empty() {
-            return Err(KmbError::TrailingBytes(rest.len()));
-        }
-        Ok((kmb, notes, case.then(|| hasher.finalize())))
-    }
-
-    /// The case as it stands in the body that this was read from: an older file names fewer settings than would be written
-    /// now, and its hash is over what it has. `None` if the rest does not stand there as it would be written.
-    fn case_bytes<'a>(&self, body: &'a [u8]) -> Option<&'a [u8]> {
-        let Kmb { vopr_version, system_version, case: _, origin, expected, digest } = &self.kmb;
-        let before = bincode::serde::encode_to_vec((vopr_version, system_version), CODEC).ok()?;
-        let after = bincode::serde::encode_to_vec((origin, expected, digest), CODEC).ok()?;
-        body.strip_prefix(before.as_slice())?.strip_suffix(after.as_slice())
-    }
-
-    /// Whether [`KmbFile::decode`] would accept the file.
+    /// Whether [`Failure::decode`] would accept the file.
     pub fn is_readable(&self) -> bool {
         self.check().is_ok()
     }
@@ -416,6 +185,7 @@ impl KmbFile {
                 limits::check_name("invariant", invariant)?;
                 limits::check_sentence("rule", rule)?;
             }
+            self.renamed.iter().flatten().try_for_each(|name| limits::check_name("case", name))?;
             limits::check_sentence("step", self.step.as_deref().unwrap_or_default())
         };
         check().map_err(KmbError::OutOfBounds)
@@ -423,12 +193,12 @@ impl KmbFile {
 
     /// Reads a file that the user named.
     pub fn read(path: &Path) -> Result<Self, ReadError> {
-        KmbFile::decode(&read_bounded(path).map_err(ReadError::Io)?).map_err(ReadError::Content)
+        Failure::decode(&read_bounded(path).map_err(ReadError::Io)?).map_err(ReadError::Content)
     }
 
     /// Reads a file of a data directory.
     pub fn read_stored(path: &Path) -> Result<Self, ReadError> {
-        KmbFile::decode(&read_stored(path).map_err(ReadError::Io)?).map_err(ReadError::Content)
+        Failure::decode(&read_stored(path).map_err(ReadError::Io)?).map_err(ReadError::Content)
     }
 
     /// Writes a new file `failure-YYYYMMDD-HHMMSS.kmb` (UTC) into `directory`, which is created if it is missing; never
@@ -468,29 +238,6 @@ fn read_from(file: File) -> std::io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
     file.take(FILE_BYTES_MAX as u64 + 1).read_to_end(&mut bytes)?;
     Ok(bytes)
-}
-
-/// The note with the names of a case's sites and commands, if it has any.
-fn labels_of(case: &Case) -> Option<String> {
-    let of_action = |action: &Action| {
-        let command = if let ActionKind::Admin { name, .. } | ActionKind::HoldIn { name, .. } = action.what {
-            Some(name)
-        } else {
-            None
-        };
-        [action.when.site().map(|site| site.name), command]
-    };
-    let texts: BTreeSet<_> = case.actions.iter().flat_map(of_action).flatten().filter_map(Label::text).collect();
-    serde_json::to_string(&texts).ok().filter(|_| !texts.is_empty())
-}
-
-fn case_hash(case: &Case) -> [u8; 32] {
-    // A case that was decoded, or that runs, can be encoded: it is plain data, far below the limit.
-    let mut bytes = bincode::serde::encode_to_vec(case, CODEC).unwrap_or_default();
-    if !case.ignored.is_empty() {
-        bytes.extend(bincode::serde::encode_to_vec(&case.ignored, CODEC).unwrap_or_default());
-    }
-    *blake3::hash(&bytes).as_bytes()
 }
 
 #[cfg(test)]

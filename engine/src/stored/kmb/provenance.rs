@@ -9,16 +9,15 @@ use std::sync::{Mutex, PoisonError};
 
 use scenarios::described::Description;
 use serde::{Deserialize, Serialize};
-use sim::Case;
 use sim::base::steps::{STEP_LINE, STEPS_MAX};
-use sim::world::input::stored_steps;
+use sim::{Case, RunOptions};
 use toml::{Table, Value};
 
 use crate::base::{files, system_file};
-use crate::stored::kmb::{KmbFile, Notes};
+use crate::stored::kmb::Failure;
+use crate::stored::kmb::cluster_id::{ClusterId, RustTest};
 use crate::systems::{Engine, SystemEntry};
 
-const NOTE: &str = "cluster";
 /// Each table of a record has at most this many bytes, so that the failure file stays within its limit.
 const TABLE_BYTES_MAX: usize = 64 << 10;
 /// A longer value of a key is recorded as its digest.
@@ -47,19 +46,23 @@ const PRIVATE_KEYS: [&str; 17] = [
     "upgrade",
 ];
 const DIGEST: &str = "a text with the digest ";
+/// The start of the [`stored_path`] of a file outside of the cluster's folder.
+const ELSEWHERE: &str = "#";
+const INTERPRETERS: [&str; 9] = ["bash", "dash", "env", "java", "node", "perl", "python", "ruby", "sh"];
 
 type Texts = BTreeMap<String, String>;
 
 /// The cluster on which a failure was found.
-#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub(crate) struct Provenance {
-    /// The name of the cluster file, and its folder.
-    pub(crate) file: String,
-    pub(crate) folder: String,
+pub struct Provenance {
+    /// Which cluster it is.
+    #[serde(flatten)]
+    pub id: ClusterId,
     processor: String,
     keys: Texts,
-    /// The digests of the files that commands name, and of the other files that processes have read.
+    /// The digests of the files that commands name, and of the other files that processes have read, each by its
+    /// [`stored_path`].
     programs: Texts,
     read: Texts,
     pub(crate) conditions: Texts,
@@ -84,14 +87,14 @@ pub(crate) fn operations_of(engine: &Engine) -> Vec<String> {
 
 impl Provenance {
     /// The record for a file that this process has made.
-    pub(crate) fn of_new(kmb: &KmbFile) -> Option<Provenance> {
+    pub(crate) fn of_new(kmb: &Failure) -> Option<Provenance> {
         let system = crate::systems::systems().find(|system| system.name == kmb.case.system)?;
         let is_of_today = kmb.revision.is_some() && kmb.system_version == system.version;
         let mut record = is_of_today.then(|| Provenance::today(system, kmb))??;
-        if kmb.expected.is_some() && stored_steps(&kmb.case).is_some() {
+        if kmb.expected.is_some() && kmb.case.steps.is_some() {
             let mut engine = Engine::without_coverage(system);
             engine.keep_lines();
-            if kmb.is_reproduced_by(&engine.run_with_step(&kmb.case, true)) {
+            if kmb.is_reproduced_by(&engine.run(&kmb.case, RunOptions::RECORDED)) {
                 record.operations = operations_of(&engine);
             }
         }
@@ -99,7 +102,7 @@ impl Provenance {
     }
 
     /// The cluster of this process, if it has one.
-    pub(crate) fn today(system: &SystemEntry, kmb: &KmbFile) -> Option<Provenance> {
+    pub(crate) fn today(system: &SystemEntry, kmb: &Failure) -> Option<Provenance> {
         let path = system_file::named()?.canonicalize().ok()?;
         let description = system.description()?;
         let folder = path.parent()?;
@@ -115,11 +118,10 @@ impl Provenance {
             Some((name.into(), digest))
         };
         let is_ruled_out = |place: &usize| description.layout().lacks(kmb.case.actions[*place].what.fault()).is_some();
-        Some(Provenance {
-            file: path.file_name()?.to_string_lossy().into(),
-            folder: folder.to_string_lossy().into(),
+        let record = Provenance {
+            id: ClusterId::of(&path),
             processor: processor(),
-            keys: without_texts(keys_of(description, &path)),
+            keys: keys_of(description, &path),
             programs: bounded(facts.named.iter().filter_map(entry)),
             read: bounded(read.into_iter().filter_map(entry)),
             conditions: bounded(facts.conditions.into_iter()),
@@ -127,13 +129,52 @@ impl Provenance {
             has_held: facts.has_held,
             speed: facts.speed,
             operations: Vec::new(),
-        })
+        };
+        Some(record.without_private_texts())
     }
 
-    pub(crate) fn in_notes(notes: &Notes) -> Result<Option<Provenance>, serde_json::Error> {
-        let stored: Option<Provenance> = notes.get(NOTE).map(|note| serde_json::from_str(note)).transpose()?;
-        // Files of 0.8.0 and before have their commands in plain text.
-        Ok(stored.map(|it| Provenance { keys: without_texts(it.keys), ..it }))
+    /// The record without its tables, which are large.
+    pub(crate) fn summary(self) -> Provenance {
+        Provenance { id: self.id, speed: self.speed, ..Provenance::default() }
+    }
+
+    /// The record in a file.
+    pub(super) fn read(text: &str) -> Result<Provenance, serde_json::Error> {
+        serde_json::from_str(text).map(Provenance::without_private_texts)
+    }
+
+    /// Failure files are passed around, so they have no command and no absolute path of the machine.
+    fn without_private_texts(mut self) -> Provenance {
+        self.id.test = self.id.test.or_else(|| RustTest::of(&self.keys));
+        for (key, text) in &mut self.keys {
+            let in_role = key.strip_prefix("roles.").and_then(|rest| rest.split_once('.'));
+            let own = in_role.map_or(&**key, |(_, own)| own);
+            let is_private = own.split('.').next().is_some_and(|name| PRIVATE_KEYS.contains(&name));
+            if (is_private || text.contains("\"/")) && !text.starts_with(DIGEST) {
+                *text = digest_of_text(text);
+            }
+        }
+        for files in [&mut self.programs, &mut self.read] {
+            *files = std::mem::take(files).into_iter().map(|(path, digest)| (stored_path(path), digest)).collect();
+        }
+        self
+    }
+
+    /// Whether today's cluster is another one, and no edited or moved copy of this one. A replay there shows no fix.
+    pub(crate) fn is_unrelated_to(&self, today: &Provenance) -> bool {
+        if let (Some(then), Some(now)) = (&self.id.test, &today.id.test) {
+            return then.name != now.name && then.hosts != now.hosts;
+        }
+        let nodes = |it: &'_ Provenance| -> BTreeSet<String> {
+            it.keys.iter().filter(|(key, _)| key.rsplit('.').next() == Some("node")).map(|it| it.1.clone()).collect()
+        };
+        // Most clusters have a shell or an interpreter in common, but no other file of the machine that they name.
+        let programs = |it: &'_ Provenance| -> BTreeSet<String> {
+            let own = it.read.keys().filter(|path| !path.starts_with(ELSEWHERE));
+            let names = it.programs.keys().chain(own).filter_map(|path| path.rsplit('/').next());
+            names.filter(|name| !INTERPRETERS.iter().any(|it| is_version_of(name, it))).map(String::from).collect()
+        };
+        !self.id.is(&today.id) && nodes(self).is_disjoint(&nodes(today)) && programs(self).is_disjoint(&programs(today))
     }
 
     /// A sentence for each way in which today's cluster differs from this one.
@@ -142,8 +183,9 @@ impl Provenance {
         let mut compare = |name: &str, then: &str, now: &str| {
             lines.extend((then != now).then(|| format!("{name} was {then}, and is {now}")));
         };
-        compare("the cluster file", &self.file, &today.file);
-        compare("the folder", &self.folder, &today.folder);
+        if self.id.place != today.id.place {
+            compare("the cluster file", &self.id.file, &today.id.file);
+        }
         compare("the processor", &self.processor, &today.processor);
         for key in self.keys.keys().chain(today.keys.keys()).collect::<BTreeSet<_>>() {
             let [then, now] = [self, today].map(|it| it.keys.get(key).map_or("not set", String::as_str));
@@ -154,21 +196,30 @@ impl Provenance {
             }
         }
         lines.append(&mut changed);
+        let shown = |path: &'_ str| {
+            path.strip_prefix(ELSEWHERE).and_then(|it| it.split_once('/')).map_or(path, |it| it.1).to_string()
+        };
         for (path, then) in self.programs.iter().chain(&self.read) {
             match today.programs.get(path).or(today.read.get(path)) {
-                Some(now) if now != then => lines.push(format!("{path} has changed")),
-                None if self.programs.contains_key(path) => lines.push(format!("{path} is no longer used")),
+                Some(now) if now != then => lines.push(format!("{} has changed", shown(path))),
+                None if self.programs.contains_key(path) => lines.push(format!("{} is no longer used", shown(path))),
                 _ => {}
             }
         }
         let added = today.programs.keys().filter(|path| !self.programs.contains_key(*path));
-        lines.extend(added.map(|path| format!("{path} is new")));
+        lines.extend(added.map(|path| format!("{} is new", shown(path))));
         lines
     }
 }
 
-pub(crate) fn notes(provenance: Option<&Provenance>) -> Notes {
-    provenance.and_then(|it| Some((NOTE.to_string(), serde_json::to_string(it).ok()?))).into_iter().collect()
+/// A path from the folder of the cluster file stays. Of an absolute one, a digest and the file's name are left.
+fn stored_path(path: String) -> String {
+    let name = path.rsplit('/').next().unwrap_or_default();
+    if path.starts_with('/') { format!("{ELSEWHERE}{}/{name}", system_file::place(path.as_ref())) } else { path }
+}
+
+fn is_version_of(name: &str, program: &str) -> bool {
+    name.trim_end_matches(|it: char| it.is_ascii_digit() || it == '.') == program
 }
 
 /// A digest of this process's cluster, if the system is one. It has two parts with a dash between them: one of the keys
@@ -231,18 +282,6 @@ fn keys_of(description: &dyn Description, file: &Path) -> Texts {
         keys.insert(key, if is_hidden { digest_of_text(&text) } else { text });
     }
     bounded(keys.into_iter())
-}
-
-/// Failure files are passed around, so they have no command of the machine.
-fn without_texts(mut keys: Texts) -> Texts {
-    for (key, text) in &mut keys {
-        let in_role = key.strip_prefix("roles.").and_then(|rest| rest.split_once('.'));
-        let own = in_role.map_or(&**key, |(_, own)| own);
-        if own.split('.').next().is_some_and(|name| PRIVATE_KEYS.contains(&name)) && !text.starts_with(DIGEST) {
-            *text = digest_of_text(text);
-        }
-    }
-    keys
 }
 
 fn digest_of_text(text: &str) -> String {

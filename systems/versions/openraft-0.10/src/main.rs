@@ -20,6 +20,7 @@ fn main() -> std::process::ExitCode {
 
 #[cfg(test)]
 mod tests {
+    use sim::RunOptions;
     use std::path::Path;
 
     use engine::stored::kmb::Kmb;
@@ -34,7 +35,7 @@ mod tests {
         for scenario in ScenarioType::ALL.iter().map(|kind| kind.create_scenario().of_system::<OpenRaft>()) {
             if scenario.not_applicable::<OpenRaft>().is_none() {
                 for seed in 1..=2 {
-                    let verdict = world.run(&scenario.random_case("openraft-0.10", &[], seed), false).verdict;
+                    let verdict = world.run(&scenario.random_case("openraft-0.10", &[], seed), RunOptions::PLAIN).verdict;
                     assert!(!matches!(verdict, Verdict::Violated(_)), "{}, seed {seed}: {verdict:?}", scenario.title());
                     runs += 1;
                     passed += u32::from(verdict == Verdict::Passed);
@@ -50,7 +51,7 @@ mod tests {
     fn a_leader_that_restarts_reads_nothing_from_the_past() {
         let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("restarted-leader-reads-the-past.kmb");
         let kmb = Kmb::read(&file).expect("a failure file");
-        let verdict = World::<OpenRaft>::new().run(&kmb.case, false).verdict;
+        let verdict = World::<OpenRaft>::new().run(&kmb.case, RunOptions::PLAIN).verdict;
         assert!(!matches!(verdict, Verdict::Violated(_)), "{verdict:?}");
         passes(include_str!("../../../tests/openraft-power-losses.toml"), 10);
     }
@@ -64,7 +65,7 @@ mod tests {
         let scenario = Scenario::from_toml(scenario).expect("a scenario").of_system::<OpenRaft>();
         let mut world = World::<OpenRaft>::new();
         for seed in 1..=seeds {
-            let verdict = world.run(&scenario.random_case("openraft-0.10", &[], seed), false).verdict;
+            let verdict = world.run(&scenario.random_case("openraft-0.10", &[], seed), RunOptions::PLAIN).verdict;
             assert_eq!(verdict, Verdict::Passed, "{seed}");
         }
     }

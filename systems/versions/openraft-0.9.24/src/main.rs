@@ -26,6 +26,7 @@ fn main() -> std::process::ExitCode {
 
 #[cfg(test)]
 mod tests {
+    use sim::RunOptions;
     use openraft_system::OpenRaft;
     use scenarios::Scenario;
     use sim::{Verdict, World};
@@ -35,7 +36,7 @@ mod tests {
         let scenario = Scenario::from_toml(scenario).expect("a scenario").of_system::<OpenRaft>();
         let mut world = World::<OpenRaft>::new();
         (1..=20).any(|seed| {
-            let verdict = world.run(&scenario.random_case("openraft-0.9.24", &[], seed), false).verdict;
+            let verdict = world.run(&scenario.random_case("openraft-0.9.24", &[], seed), RunOptions::PLAIN).verdict;
             matches!(verdict, Verdict::Violated(violation) if violation.rule == rule)
         })
     }

@@ -12,6 +12,7 @@ fn main() -> std::process::ExitCode {
 
 #[cfg(test)]
 mod tests {
+    use sim::RunOptions;
     use std::collections::BTreeSet;
 
     use scenarios::Scenario;
@@ -24,7 +25,7 @@ mod tests {
     fn two_candidates_split_the_vote_for_good() {
         let scenario = Scenario::from_toml(include_str!("../../../tests/libraries/leader-gone.toml"));
         let (scenario, mut world) = (scenario.expect("a scenario").of_system::<OpenRaft>(), World::<OpenRaft>::new());
-        let rule = |seed| match world.run(&scenario.random_case(OpenRaft::NAME, &[], seed), false).verdict {
+        let rule = |seed| match world.run(&scenario.random_case(OpenRaft::NAME, &[], seed), RunOptions::PLAIN).verdict {
             Verdict::Violated(violation) => Some(violation.rule),
             _ => None,
         };

@@ -21,6 +21,7 @@ fn main() -> std::process::ExitCode {
 
 #[cfg(test)]
 mod tests {
+    use sim::RunOptions;
     use scenarios::Scenario;
     use sim::{System, Verdict, World};
 
@@ -29,7 +30,7 @@ mod tests {
     fn verdicts(scenario: &str) -> impl Iterator<Item = Verdict> {
         let scenario = Scenario::from_toml(scenario).expect("a scenario").of_system::<Upgraded>();
         let mut world = World::<Upgraded>::new();
-        (1..=20).map(move |seed| world.run(&scenario.random_case(Upgraded::NAME, &[], seed), false).verdict)
+        (1..=20).map(move |seed| world.run(&scenario.random_case(Upgraded::NAME, &[], seed), RunOptions::PLAIN).verdict)
     }
 
     #[test]

@@ -22,7 +22,7 @@ use engine::base::terminal::{BAD, DOUBTFUL, GOOD, Progress, grouped, styled};
 use engine::base::{exit, format, system_file};
 use engine::cases::headline::title;
 use engine::process::judge::Ended;
-use engine::stored::kmb::Kmb;
+use engine::stored::kmb::Failure;
 
 /// The number of events printed before and after the jump.
 const AROUND: usize = 6;
@@ -79,7 +79,7 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     guard::run_many(common, limits, file, |kmb, stop| run_here(common, arguments, kmb, stop))
 }
 
-fn run_here(common: &Common, arguments: &Arguments, kmb: &Kmb, stop: &AtomicBool) -> Result<u8, Error> {
+fn run_here(common: &Common, arguments: &Arguments, kmb: &Failure, stop: &AtomicBool) -> Result<u8, Error> {
     let limits = arguments.limits.of_a_run();
     let is_described = system_file::named().is_some();
     let bisected = {
@@ -126,7 +126,7 @@ fn run_here(common: &Common, arguments: &Arguments, kmb: &Kmb, stop: &AtomicBool
 }
 
 struct Report<'a> {
-    kmb: &'a Kmb,
+    kmb: &'a Failure,
     file: &'a Path,
     bisected: &'a Bisected,
     clock: Clock,

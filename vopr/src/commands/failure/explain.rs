@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use serde_json::{Value, json};
 use sim::history::Witness;
-use sim::{Feature, Outcome, Verdict, Violation};
+use sim::{Feature, Outcome, RunOptions, Verdict, Violation};
 
 use crate::arguments::limits::LimitArguments;
 use crate::arguments::{Common, Printed, write_output};
@@ -21,7 +21,7 @@ use engine::base::{exit, format};
 use engine::cases::headline::title;
 use engine::cases::observed::with_all_replicas;
 use engine::cases::violation::Violation as Worded;
-use engine::stored::kmb::Kmb;
+use engine::stored::kmb::Failure;
 use engine::systems::{Engine, SystemEntry};
 
 /// The arguments of `vopr explain`.
@@ -41,9 +41,9 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     guard::run(common, &arguments.limits, &arguments.file, |kmb| run_here(common, arguments, kmb))
 }
 
-fn run_here(common: &Common, arguments: &Arguments, kmb: &Kmb) -> Result<u8, Error> {
+fn run_here(common: &Common, arguments: &Arguments, kmb: &Failure) -> Result<u8, Error> {
     let mut engine = Engine::for_case(&kmb.case)?;
-    let outcome = engine::base::printed::recorded(|| engine.run(&kmb.case, true))?;
+    let outcome = engine::base::printed::recorded(|| engine.run(&kmb.case, RunOptions::RECORDED))?;
     let report = Report::of(kmb, &engine, &outcome, &arguments.file)?;
     if let Some(path) = &arguments.output {
         write_output(path, report.markdown().as_bytes())?;
@@ -53,7 +53,7 @@ fn run_here(common: &Common, arguments: &Arguments, kmb: &Kmb) -> Result<u8, Err
 }
 
 pub(super) struct Report<'a> {
-    kmb: &'a Kmb,
+    kmb: &'a Failure,
     system: &'static SystemEntry,
     clock: Clock,
     file: &'a Path,
@@ -120,7 +120,7 @@ impl Printed for Report<'_> {
 
 impl<'a> Report<'a> {
     /// Explains the engine's last run, which was recorded.
-    pub fn of(kmb: &'a Kmb, engine: &'a Engine, outcome: &'a Outcome, file: &'a Path) -> Result<Self, Error> {
+    pub fn of(kmb: &'a Failure, engine: &'a Engine, outcome: &'a Outcome, file: &'a Path) -> Result<Self, Error> {
         let Verdict::Violated(violation) = &outcome.verdict else {
             let path = format::path(file);
             let why = "no invariant breaks, so there is nothing to explain; `timeline` draws a run that passes";

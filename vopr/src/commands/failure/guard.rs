@@ -7,18 +7,17 @@ use std::sync::atomic::AtomicBool;
 use engine::base::clock::Clock;
 use engine::base::error::Error;
 use engine::base::{exit, format, terminal};
-use engine::cases::revision::REVISION;
 use engine::execute::replay::Replayer;
-use engine::execute::replay::recheck::Recorded;
+use engine::migrate::revision::REVISION;
 use engine::process::crash::CrashFile;
 use engine::process::subprocess::{self, Excess, Limits};
-use engine::stored::kmb::KmbFile;
+use engine::stored::kmb::Failure;
 use engine::stored::known::Known;
 use engine::systems::Engine;
 
 use crate::arguments::limits::LimitArguments;
 use crate::arguments::{Common, stop_at_interrupt};
-use crate::commands::failure::{read_kmb, read_recorded};
+use crate::commands::failure::read_kmb;
 
 /// How the other process ended.
 pub(crate) enum Ending {
@@ -35,7 +34,7 @@ pub(crate) fn run(
     common: &Common,
     limits: &LimitArguments,
     file: &Path,
-    command: impl FnOnce(&KmbFile) -> Result<u8, Error>,
+    command: impl FnOnce(&Failure) -> Result<u8, Error>,
 ) -> Result<u8, Error> {
     run_if(common, limits, file, |_| true, |kmb, _| command(&restored(kmb)?))
 }
@@ -45,17 +44,17 @@ pub(crate) fn run_if(
     common: &Common,
     limits: &LimitArguments,
     file: &Path,
-    runs: impl FnOnce(&KmbFile) -> bool,
-    command: impl FnOnce(&KmbFile, Clock) -> Result<u8, Error>,
+    runs: impl FnOnce(&Failure) -> bool,
+    command: impl FnOnce(&Failure, Clock) -> Result<u8, Error>,
 ) -> Result<u8, Error> {
     if common.here.is_some() {
         let kmb = handed_over()?;
         subprocess::end_with_parent();
         return command(&kmb, Clock::default());
     }
-    let (kmb, recorded) = read_recorded(file)?;
+    let kmb = read_kmb(file)?;
     if !runs(&kmb) {
-        return command(&kmb, recorded.clock());
+        return command(&kmb, kmb.clock());
     }
     Engine::for_case(&kmb.case)?;
     exit_code(file, &start(&kmb, None, limits.of_a_run(), &AtomicBool::new(false))?)
@@ -67,7 +66,7 @@ pub(crate) fn run_many(
     common: &Common,
     limits: &LimitArguments,
     file: &Path,
-    command: impl FnOnce(&KmbFile, &AtomicBool) -> Result<u8, Error>,
+    command: impl FnOnce(&Failure, &AtomicBool) -> Result<u8, Error>,
 ) -> Result<u8, Error> {
     let stop = stop_at_interrupt()?;
     if common.here.is_some() {
@@ -82,7 +81,7 @@ pub(crate) fn run_many(
 }
 
 /// The file with the case that shows its violation today, which may differ if an earlier revision wrote it.
-pub(crate) fn restored(kmb: &KmbFile) -> Result<KmbFile, Error> {
+pub(crate) fn restored(kmb: &Failure) -> Result<Failure, Error> {
     let mut restored = kmb.clone();
     if kmb.expected.is_some() && kmb.revision != Some(REVISION) {
         let replay = Replayer::new(kmb, &Known::default()).replay(&mut Engine::for_case(&kmb.case)?);
@@ -93,19 +92,9 @@ pub(crate) fn restored(kmb: &KmbFile) -> Result<KmbFile, Error> {
 }
 
 /// Runs this very command line in another process.
-pub(crate) fn start(kmb: &KmbFile, record: Option<&Path>, limits: Limits, stop: &AtomicBool) -> Result<Ending, Error> {
-    start_recorded((kmb, &Recorded::default()), record, limits, stop)
-}
-
-/// The same, and the other process also gets the notes for a replay.
-pub(crate) fn start_recorded(
-    (kmb, recorded): (&KmbFile, &Recorded),
-    record: Option<&Path>,
-    limits: Limits,
-    stop: &AtomicBool,
-) -> Result<Ending, Error> {
+pub(crate) fn start(kmb: &Failure, record: Option<&Path>, limits: Limits, stop: &AtomicBool) -> Result<Ending, Error> {
     let cannot = |error: std::io::Error| Error::Io(format!("cannot start a process: {error}; try again"));
-    let bytes = recorded.encode(kmb).map_err(|error| Error::usage(error.to_string()))?;
+    let bytes = kmb.encode_as_it_is().map_err(|error| Error::usage(error.to_string()))?;
     let mut command = subprocess::command(record).map_err(cannot)?;
     match terminal::columns() {
         Some(columns) => command.env(terminal::COLUMNS, columns.to_string()),
@@ -130,16 +119,11 @@ pub(crate) fn start_recorded(
 }
 
 /// The failure file that this process was started for.
-pub(crate) fn handed_over() -> Result<KmbFile, Error> {
-    handed_over_recorded().map(|(kmb, _)| kmb)
-}
-
-/// The same, with the notes for a replay.
-pub(crate) fn handed_over_recorded() -> Result<(KmbFile, Recorded), Error> {
+pub(crate) fn handed_over() -> Result<Failure, Error> {
     let bytes = subprocess::handed_over();
     let bytes =
         bytes.map_err(|error| Error::Io(format!("no failure file at the standard input: {error}; try again")))?;
-    Recorded::decode(&bytes).map_err(|error| Error::usage(error.to_string()))
+    Failure::decode(&bytes).map_err(|error| Error::usage(error.to_string()))
 }
 
 fn exit_code(file: &Path, ending: &Ending) -> Result<u8, Error> {

@@ -7,7 +7,6 @@ use std::time::{Duration, Instant};
 
 use clap::Args;
 use serde_json::{Value, json};
-use sim::world::input::{steps_of, stored_steps};
 
 use crate::arguments::limits::LimitArguments;
 use crate::arguments::limits::parse_duration;
@@ -25,7 +24,7 @@ use engine::base::{exit, format};
 use engine::cases::crash;
 use engine::process::judge::Ended;
 use engine::process::needed::{minimized_file, without_needless_faults};
-use engine::stored::kmb::KmbFile;
+use engine::stored::kmb::Failure;
 use engine::systems::SystemEntry;
 
 /// The arguments of `vopr minimize`.
@@ -70,8 +69,8 @@ fn cannot_write(path: &Path, error: &std::io::Error) -> Error {
 }
 
 /// What may become of the file at this path. Only an earlier result for the same failure is replaced without being named.
-fn check_output(path: &Path, is_named: bool, kmb: &KmbFile) -> Result<Existing, Error> {
-    if path.is_file() && KmbFile::read(path).is_ok_and(|there| kmb.has_failure_of(&there)) {
+fn check_output(path: &Path, is_named: bool, kmb: &Failure) -> Result<Existing, Error> {
+    if path.is_file() && Failure::read(path).is_ok_and(|there| kmb.has_failure_of(&there)) {
         Ok(Existing::Edit)
     } else if is_named {
         files::check_output(path).map(|()| Existing::Output).map_err(|error| cannot_write(path, &error))
@@ -86,7 +85,7 @@ fn run_here(
     common: &Common,
     arguments: &Arguments,
     path: PathBuf,
-    kmb: &KmbFile,
+    kmb: &Failure,
     stop: &AtomicBool,
 ) -> Result<u8, Error> {
     let started = Instant::now();
@@ -124,8 +123,8 @@ fn run_here(
 }
 
 struct Report<'a> {
-    before: &'a KmbFile,
-    after: &'a KmbFile,
+    before: &'a Failure,
+    after: &'a Failure,
     minimized: &'a Shrunk,
     path: PathBuf,
     elapsed: Duration,
@@ -135,8 +134,8 @@ struct Report<'a> {
 impl Report<'_> {
     /// The number of steps before and after, if the system takes any.
     fn steps(&self) -> [Option<u64>; 2] {
-        let takes_steps = stored_steps(&self.after.case).is_some();
-        [self.before, self.after].map(|kmb| takes_steps.then(|| steps_of(&kmb.case).len() as u64))
+        let takes_steps = self.after.case.steps.is_some();
+        [self.before, self.after].map(|kmb| takes_steps.then(|| kmb.case.given_steps().len() as u64))
     }
 
     /// How the process dies, if the case is that of a crash.
@@ -183,7 +182,7 @@ impl Printed for Report<'_> {
     }
 
     fn json(&self) -> Value {
-        let size = |kmb: &KmbFile, side: usize| {
+        let size = |kmb: &Failure, side: usize| {
             let config = &kmb.case.config;
             json!({
                 "name": kmb.name(), "actions": kmb.case.actions.len(), "requests": config.workload.requests,

@@ -11,4 +11,4 @@ pub(crate) mod repro;
 pub(crate) mod show;
 pub(crate) mod timeline;
 
-pub(crate) use crate::commands::named_files::{kmb_files, read_kmb, read_recorded};
+pub(crate) use crate::commands::named_files::{kmb_files, read_kmb};

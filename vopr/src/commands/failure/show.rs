@@ -6,13 +6,11 @@ use std::sync::atomic::AtomicBool;
 
 use clap::Args;
 use serde_json::json;
-use sim::invariants::check_filter::CheckFilter;
-use sim::world::input::stored_steps;
-use sim::{Action, ActionKind};
+use sim::{Action, ActionKind, RunOptions};
 
 use crate::arguments::limits::LimitArguments;
 use crate::arguments::{Common, Format};
-use crate::commands::failure::{guard, read_recorded};
+use crate::commands::failure::{guard, read_kmb};
 use crate::reports::finding;
 use engine::base::clock::Clock;
 use engine::base::error::Error;
@@ -21,7 +19,7 @@ use engine::base::{exit, format, printed, system_file};
 use engine::execute::result::RunResult;
 use engine::stored::description;
 use engine::stored::description::actions_on;
-use engine::stored::kmb::{KmbFile, Origin};
+use engine::stored::kmb::{Failure, Origin};
 use engine::stored::known::Known;
 use engine::systems::{Engine, SystemEntry};
 
@@ -51,7 +49,7 @@ pub(crate) struct Arguments {
 pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     let needed = arguments.events || arguments.coverage || arguments.invariants;
     if common.here.is_none() && !needed && !arguments.detailed {
-        let (kmb, recorded) = read_recorded(&arguments.file)?;
+        let kmb = read_kmb(&arguments.file)?;
         if matches!(common.format, Format::Human)
             && lacks_its_verdict(&kmb)
             && let guard::Ending::Exited(code, output) =
@@ -59,9 +57,9 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
         {
             return guard::print_output(code, &output);
         }
-        return run_here(common, arguments, &kmb, recorded.clock(), false);
+        return run_here(common, arguments, &kmb, kmb.clock(), false);
     }
-    let runs = |kmb: &KmbFile| needed || arguments.detailed && Engine::for_case(&kmb.case).is_ok();
+    let runs = |kmb: &Failure| needed || arguments.detailed && Engine::for_case(&kmb.case).is_ok();
     guard::run_if(common, &arguments.limits, &arguments.file, runs, |kmb, clock| {
         run_here(common, arguments, kmb, clock, needed)
     })
@@ -69,20 +67,20 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
 
 /// A file records no verdict but a violation, so only a run tells the others apart. Earlier releases even wrote the same
 /// file for a vacuous run as for one that never ended.
-fn lacks_its_verdict(kmb: &KmbFile) -> bool {
+fn lacks_its_verdict(kmb: &Failure) -> bool {
     let is_old = matches!((&kmb.origin, kmb.digest, kmb.revision), (Origin::Run { .. }, None, None));
     (is_old || kmb.expected.is_none() && kmb.digest.is_some()) && Engine::for_case(&kmb.case).is_ok()
 }
 
-fn run_here(common: &Common, arguments: &Arguments, kmb: &KmbFile, stored: Clock, needed: bool) -> Result<u8, Error> {
+fn run_here(common: &Common, arguments: &Arguments, kmb: &Failure, stored: Clock, needed: bool) -> Result<u8, Error> {
     let (mut is_vacuous, mut has_held) = (false, false);
     let engine = match Engine::for_case(&kmb.case) {
         Ok(mut engine) if needed || arguments.detailed || common.here.is_some() => {
-            let case = guard::restored(kmb)?.kmb.case;
+            let case = guard::restored(kmb)?.case;
             let outcome = if arguments.events {
-                printed::recorded(|| engine.run_with_step(&case, true))?
+                printed::recorded(|| engine.run(&case, RunOptions::RECORDED))?
             } else {
-                engine.run_with_step(&case, false)
+                engine.run(&case, RunOptions::PLAIN)
             };
             is_vacuous = matches!(outcome.verdict, sim::Verdict::Vacuous(_));
             has_held = RunResult::of(&outcome, engine.cut_off(), &Known::default()) == RunResult::Held;
@@ -115,7 +113,7 @@ fn run_here(common: &Common, arguments: &Arguments, kmb: &KmbFile, stored: Clock
     Ok(exit::CLEAN)
 }
 
-fn human(kmb: &KmbFile, clock: Clock, engine: Option<&Engine>, (is_vacuous, has_held): (bool, bool)) -> String {
+fn human(kmb: &Failure, clock: Clock, engine: Option<&Engine>, (is_vacuous, has_held): (bool, bool)) -> String {
     let case = &kmb.case;
     let cluster = &case.config.cluster;
     let mut text = String::new();
@@ -128,15 +126,15 @@ fn human(kmb: &KmbFile, clock: Clock, engine: Option<&Engine>, (is_vacuous, has_
     if !case.bugs.is_empty() {
         line("bugs", case.bugs.join(", "));
     }
-    let ignored: Vec<String> = CheckFilter::decode(&case.ignored).entries.iter().map(ToString::to_string).collect();
+    let ignored: Vec<String> = case.checks.entries.iter().map(ToString::to_string).collect();
     if !ignored.is_empty() {
         line("ignores", format::printable(&ignored.join(", ")));
     }
-    let symptoms: Vec<_> = sim::world::input::RunInput::from(case).servers.symptoms.iter().map(|it| it.1).collect();
+    let symptoms: Vec<_> = case.servers.symptoms.iter().map(|it| it.1).collect();
     if !symptoms.is_empty() {
         line("symptoms", symptoms.join(", "));
     }
-    if let Some(steps) = stored_steps(case) {
+    if let Some(steps) = case.steps.as_ref() {
         line("steps", steps.len().to_string());
     }
     let liars = if case.liars.is_empty() { "none".to_string() } else { format::replicas(case.liars) };
@@ -198,7 +196,7 @@ fn regions(engine: &Engine) -> impl Iterator<Item = (&'static str, usize, u32)> 
     })
 }
 
-fn details(kmb: &KmbFile, clock: Clock, text: &mut String) {
+fn details(kmb: &Failure, clock: Clock, text: &mut String) {
     let _ = writeln!(text, "marks      {:?}", kmb.case.marks);
     text.push_str("settings\n");
     for setting in kmb.case.config.settings() {
@@ -240,7 +238,7 @@ fn cluster(case: &sim::Case) -> serde_json::Value {
     serde_json::Value::Object(cluster.collect())
 }
 
-fn as_json(arguments: &Arguments, kmb: &KmbFile, clock: Clock, engine: Option<&Engine>) -> serde_json::Value {
+fn as_json(arguments: &Arguments, kmb: &Failure, clock: Clock, engine: Option<&Engine>) -> serde_json::Value {
     let case = &kmb.case;
     let mut value = json!({
         "version": terminal::JSON_VERSION, "command": "show", "name": kmb.name(), "scenario": case.scenario,
@@ -249,7 +247,8 @@ fn as_json(arguments: &Arguments, kmb: &KmbFile, clock: Clock, engine: Option<&E
         "cluster": cluster(case), "origin": description::origin(kmb), "violation": kmb.expected,
         "cause": kmb.cause().map(|cause| cause.id()), "step": kmb.step,
         "actions": actions_on(clock, case, engine),
-        "digest": kmb.digest.map(|digest| format!("{digest:016x}")),
+        "case": case,
+    "digest": kmb.digest.map(|digest| format!("{digest:016x}")),
     });
     if arguments.detailed {
         value["config"] = json!(case.config);

@@ -4,8 +4,8 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use serde_json::json;
-use sim::Time;
 use sim::base::time::MILLISECOND;
+use sim::{RunOptions, Time};
 
 use crate::arguments::limits::LimitArguments;
 use crate::arguments::picture::{Medium, PictureArguments};
@@ -17,7 +17,7 @@ use engine::analysis::timeline::{Drawings, Timeline};
 use engine::base::clock::Clock;
 use engine::base::error::Error;
 use engine::base::{exit, format, printed, terminal};
-use engine::stored::kmb::Kmb;
+use engine::stored::kmb::Failure;
 use engine::systems::Engine;
 
 /// The arguments of `vopr timeline`.
@@ -54,9 +54,9 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     guard::run(common, &arguments.limits, &arguments.file, |kmb| run_here(common, arguments, file, kmb))
 }
 
-fn run_here(common: &Common, arguments: &Arguments, file: Option<(&Path, Medium)>, kmb: &Kmb) -> Result<u8, Error> {
+fn run_here(common: &Common, arguments: &Arguments, file: Option<(&Path, Medium)>, kmb: &Failure) -> Result<u8, Error> {
     let mut engine = Engine::for_case(&kmb.case)?;
-    let outcome = printed::recorded(|| engine.run(&kmb.case, true))?;
+    let outcome = printed::recorded(|| engine.run(&kmb.case, RunOptions::RECORDED))?;
     let mut drawings = Drawings::of(kmb, &engine, &outcome);
     if kmb.expected.is_some() && !drawings.timeline.finding.as_ref().is_some_and(|finding| finding.owed) {
         terminal::tell("the run breaks nothing that is owed any more; this is its timeline all the same");

@@ -24,7 +24,7 @@ use engine::campaigns::data_dir::{Active, Directory, Past, Sums, date};
 use engine::campaigns::functions::ProgramReach;
 use engine::campaigns::pairs::Ledger;
 use engine::cases::cause::Cause;
-use engine::stored::kmb::Kmb;
+use engine::stored::kmb::Failure;
 use engine::systems::wording;
 
 /// Without `--detailed`, so many causes and lines about properties are shown, which fits a screen.
@@ -283,7 +283,8 @@ fn findings(data: &Directory, has_all: bool) -> String {
     for cause in causes.iter().take(shown) {
         let failures = cause.failures.iter().map(|number| &data.failures[*number]);
         let Some(smallest) = failures.min_by_key(|failure| failure.smallest().case.actions.len()) else { continue };
-        let (Kmb { case, expected, .. }, files) = (smallest.smallest(), count(cause.failures.len(), "file", "files"));
+        let (Failure { case, expected, .. }, files) =
+            (smallest.smallest(), count(cause.failures.len(), "file", "files"));
         let found = format!("in {files}; the smallest has {}", count(case.actions.len(), "action", "actions"));
         let paragraph = match &cause.identity {
             Some(cause) => finding::text(cause, expected.as_ref(), wording(&case.system), &found),

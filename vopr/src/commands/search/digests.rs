@@ -11,6 +11,7 @@ use engine::base::terminal;
 use engine::cases::seeds;
 use engine::search::targets;
 use engine::systems::Engine;
+use sim::RunOptions;
 
 /// The arguments of `vopr digests`.
 #[derive(Args)]
@@ -37,7 +38,7 @@ pub(crate) fn run(arguments: &Arguments) -> Result<u8, Error> {
         let mut text = String::new();
         for iteration in 0..arguments.iterations {
             let seed = seeds::of_iteration(arguments.seed, scenario.name, iteration);
-            let outcome = engine.run(&scenario.random_case(system.name, &bugs, seed), false);
+            let outcome = engine.run(&scenario.random_case(system.name, &bugs, seed), RunOptions::PLAIN);
             let _ = writeln!(text, "{} {seed} {:016x}", scenario.name, outcome.digest);
         }
         terminal::print(&text)?;

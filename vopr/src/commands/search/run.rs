@@ -29,11 +29,11 @@ use engine::cases::cause::Cause;
 use engine::cases::fault_classes::FaultClass;
 use engine::cases::{crash, seeds};
 use engine::execute::past_known;
-use engine::execute::tally::{Failure, Tally};
+use engine::execute::tally::{FailedRun, Tally};
 use engine::search::explore::{Exploration, Explored};
 use engine::search::explore_process::{Death, explore_runs};
 use engine::search::tolerance::Tolerance;
-use engine::stored::kmb::{Kmb, KmbFile, Origin};
+use engine::stored::kmb::{Failure, Origin};
 use engine::stored::known::Known;
 
 /// The arguments of `vopr run`.
@@ -154,7 +154,7 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
             && let Ok(Ok(explored)) = &explored
             && let Some((_, seed, digest)) = explored.tally.first_passed
         {
-            let run = KmbFile::of_this_revision(kmb_of(&exploration, scenario, seed, digest), None);
+            let run = kmb_of(&exploration, scenario, seed, digest);
             let directory = &arguments.output_directory;
             if let Some(file) = written(run.write_passed(&directory.path), directory, &mut failed) {
                 progress.tell(&format!("a run of {} that passed: {} --verbose", scenario.name, text::replay(&file)));
@@ -245,17 +245,16 @@ fn report(
 ) -> ScenarioReport {
     let Explored { tally, elapsed } = explored;
     let kmb = |seed, digest| kmb_of(exploration, scenario, seed, digest);
-    let of_failure = |cause: &Cause, Failure { seed, digest, violation, .. }: &Failure| {
+    let of_failure = |cause: &Cause, FailedRun { seed, digest, violation, .. }: &FailedRun| {
         if cause.invariant == crash::NAME {
-            return KmbFile::of_this_revision(Kmb { digest: None, ..kmb(*seed, *digest) }, None);
+            return Failure { digest: None, ..kmb(*seed, *digest) };
         }
-        let mut kmb = Kmb { expected: Some(violation.clone()), ..kmb(*seed, *digest) };
-        let steps = tally.has_steps.then(|| sim::world::input::steps_of(&kmb.case));
-        sim::world::input::store_steps(&mut kmb.case, steps.as_deref());
+        let mut kmb = Failure { expected: Some(violation.clone()), step: cause.step.clone(), ..kmb(*seed, *digest) };
+        kmb.case.steps = tally.has_steps.then(|| kmb.case.given_steps());
         if tally.behind_known.contains(seed) {
             kmb.case = past_known::checking_only(&kmb.case, &cause.to_string());
         }
-        KmbFile::of_this_revision(kmb, cause.step.clone())
+        kmb
     };
     let mut failures = Vec::new();
     for (cause, failure) in tally.failures_with_causes() {
@@ -277,23 +276,25 @@ fn report(
     }
     if let Some(directory) = directory {
         for (runs, Example { seed, digest }) in tally.unchecked.cut_off() {
-            written(runs.save(&KmbFile::of_this_revision(kmb(seed, digest), None), &directory.path), directory, failed);
+            written(runs.save(&kmb(seed, digest), &directory.path), directory, failed);
         }
     }
     let (vacuous, digest) = (tally.first_vacuous, tally.first_vacuous_digest);
     let mut report = ScenarioReport::new(scenario, tally, elapsed, exploration, failures);
     if let Some((_, seed)) = vacuous.filter(|_| report.verdict.proves_nothing()) {
-        let file = directory
-            .and_then(|directory| save(&KmbFile::of_this_revision(kmb(seed, digest), None), directory, failed));
+        let file = directory.and_then(|directory| save(&kmb(seed, digest), directory, failed));
         report.vacuous_run = Some(VacuousRun { seed: seed.to_string(), file });
     }
     report
 }
 
 /// The run with this seed, without a violation.
-fn kmb_of(exploration: &Exploration, scenario: &Scenario, seed: u64, digest: u64) -> Kmb {
+fn kmb_of(exploration: &Exploration, scenario: &Scenario, seed: u64, digest: u64) -> Failure {
     let origin = Origin::Run { seed, scenario: scenario.name.to_string() };
-    Kmb { digest: Some(digest), ..Kmb::new(exploration.case(scenario, seed), exploration.system.version, origin, None) }
+    Failure {
+        digest: Some(digest),
+        ..Failure::new(exploration.case(scenario, seed), exploration.system.version, origin, None)
+    }
 }
 
 /// The report of a scenario at which the system under test died.
@@ -305,7 +306,6 @@ fn died(
     failed: &mut Option<Error>,
 ) -> ScenarioReport {
     let Death { how, kmb, runs, elapsed } = death;
-    let kmb = kmb.map(|kmb| KmbFile::of_this_revision(*kmb, None));
     let file = directory.zip(kmb.as_ref()).and_then(|(directory, kmb)| save(kmb, directory, failed));
     let seed = kmb.and_then(|kmb| match kmb.origin {
         Origin::Run { seed, .. } => Some(seed.to_string()),
@@ -322,7 +322,7 @@ fn died(
 }
 
 /// Writes a failure file. Returns where, or keeps the error.
-fn save(kmb: &KmbFile, directory: &OutputDirectory, failed: &mut Option<Error>) -> Option<PathBuf> {
+fn save(kmb: &Failure, directory: &OutputDirectory, failed: &mut Option<Error>) -> Option<PathBuf> {
     written(kmb.write_new(&directory.path), directory, failed)
 }
 

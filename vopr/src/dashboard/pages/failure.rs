@@ -10,12 +10,11 @@ use crate::dashboard::sources::replay::{Explanation, Replay};
 use engine::base::clock::Clock;
 use engine::base::terminal::count;
 use engine::base::{format, system_file};
-use engine::campaigns::data_dir::{Directory, Failure, OfCause};
+use engine::campaigns::data_dir::{Directory, ListedFailure, OfCause};
 use engine::cases::violation::Violation;
-use engine::execute::replay::recheck::Recorded;
 use engine::stored::description;
 use engine::stored::description::actions_on;
-use engine::stored::kmb::Kmb;
+use engine::stored::kmb::Failure;
 
 /// The anchor of the failures of an invariant in the list.
 pub fn anchor(invariant: &str) -> String {
@@ -65,12 +64,12 @@ fn shape(cause: &OfCause, data: &Directory) -> String {
 }
 
 /// A table of failures with one row each.
-pub fn table(failures: &[&Failure]) -> Markup {
+pub fn table(failures: &[&ListedFailure]) -> Markup {
     let rows = html! { @for failure in failures { (row(failure)) } };
     frame::table("Failures", &["failure", "what broke", "scenario", "planted bugs", "#actions", "file"], &rows)
 }
 
-fn row(failure: &Failure) -> Markup {
+fn row(failure: &ListedFailure) -> Markup {
     let kmb = &failure.kmb;
     html! {
         tr {
@@ -85,23 +84,23 @@ fn row(failure: &Failure) -> Markup {
 }
 
 /// The violation of a file, in the words of its system.
-fn violation(kmb: &Kmb) -> Option<Violation> {
+fn violation(kmb: &Failure) -> Option<Violation> {
     kmb.expected.as_ref().map(|expected| engine::systems::wording(&kmb.case.system).violation(expected))
 }
 
-fn rule(kmb: &Kmb) -> String {
+fn rule(kmb: &Failure) -> String {
     violation(kmb).map_or("the process died in this run, or the file is an exported input".to_string(), |violation| {
         violation.rule
     })
 }
 
-fn link(failure: &Failure) -> Markup {
+fn link(failure: &ListedFailure) -> Markup {
     let name = failure.kmb.name();
     html! { a.name href={ "/failures/" (name) } { (name) } }
 }
 
 /// The number of actions after and before minimization.
-fn actions(failure: &Failure) -> Markup {
+fn actions(failure: &ListedFailure) -> Markup {
     let (before, after) = (failure.kmb.case.actions.len(), failure.smallest().case.actions.len());
     html! { (after) @if before != after { span.muted { " of " (before) } } }
 }
@@ -159,7 +158,7 @@ pub fn page(data: &Directory, number: usize, directory: &Path, replay: &Result<R
     let failure = &data.failures[number];
     let kmb = failure.smallest();
     let wording = engine::systems::wording(&kmb.case.system);
-    let stored = |_| Recorded::clock_in(&directory.join(failure.smallest_file()));
+    let stored = |_| failure.smallest().clock();
     let clock = replay.as_ref().map_or_else(stored, |replay| replay.clock);
     let is_explained = replay.as_ref().is_ok_and(|replay| replay.explanation.is_some());
     html! {
@@ -191,7 +190,7 @@ pub fn page(data: &Directory, number: usize, directory: &Path, replay: &Result<R
 }
 
 /// The page that stands for that of a failure during a long replay. `percent` of its simulated time have passed.
-pub fn waiting(failure: &Failure, percent: Option<u64>) -> Markup {
+pub fn waiting(failure: &ListedFailure, percent: Option<u64>) -> Markup {
     html! {
         p.crumbs { a href="/failures" { "Failures" } " / " (format::printable(&failure.file)) }
         h1 { "Replaying" }
@@ -269,7 +268,7 @@ fn explained(explanation: &Explanation, clock: Clock) -> Markup {
     }
 }
 
-fn plan(failure: &Failure, clock: Clock, replay: &Result<Replay, String>) -> Markup {
+fn plan(failure: &ListedFailure, clock: Clock, replay: &Result<Replay, String>) -> Markup {
     let list = |actions: &[String]| html! { ol.plan { @for action in actions { li { (frame::sentence(action)) } } } };
     let smallest = match replay {
         Ok(replay) => replay.plan.clone(),
@@ -287,7 +286,7 @@ fn plan(failure: &Failure, clock: Clock, replay: &Result<Replay, String>) -> Mar
     }
 }
 
-fn commands(failure: &Failure, directory: &Path) -> Markup {
+fn commands(failure: &ListedFailure, directory: &Path) -> Markup {
     let path = |file: &str| format::path_argument(&directory.join(file));
     let smallest = path(failure.smallest_file());
     html! {
@@ -306,7 +305,7 @@ fn commands(failure: &Failure, directory: &Path) -> Markup {
     }
 }
 
-fn case(failure: &Failure, clock: Clock) -> Markup {
+fn case(failure: &ListedFailure, clock: Clock) -> Markup {
     let kmb = failure.smallest();
     let case = &kmb.case;
     let cluster = &case.config.cluster;

@@ -8,7 +8,7 @@ use crate::dashboard::parts::frame;
 use crate::dashboard::sources::kills;
 use engine::base::format;
 use engine::base::terminal::grouped;
-use engine::campaigns::data_dir::{Data, Failure};
+use engine::campaigns::data_dir::{Data, ListedFailure};
 use engine::systems::SystemEntry;
 
 /// The topics of the phases, in order.
@@ -68,7 +68,7 @@ fn of_servers(data: &Data) -> Markup {
     }
 }
 
-fn failures_in<'a>(data: &'a Data, scenario: &str) -> Vec<&'a Failure> {
+fn failures_in<'a>(data: &'a Data, scenario: &str) -> Vec<&'a ListedFailure> {
     data.failures.iter().filter(|failure| failure.kmb.case.scenario == scenario).collect()
 }
 

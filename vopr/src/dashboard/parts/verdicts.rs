@@ -10,7 +10,7 @@ use sim::invariants::process::property;
 use crate::dashboard::parts::frame;
 use engine::base::format;
 use engine::base::terminal::count;
-use engine::campaigns::data_dir::{Directory, Failure};
+use engine::campaigns::data_dir::{Directory, ListedFailure};
 use engine::systems::{self, SystemEntry};
 
 /// Further rows are folded, unless they are violations.
@@ -30,7 +30,7 @@ struct Row<'a> {
     verdict: Verdict,
     name: String,
     evidence: String,
-    failures: Vec<&'a Failure>,
+    failures: Vec<&'a ListedFailure>,
 }
 
 /// The table with its heading; nothing if no run has been here.

@@ -6,7 +6,7 @@ use std::io::{Seek, Write};
 use std::path::Path;
 use std::time::Duration;
 
-use engine::stored::kmb::KmbFile;
+use engine::stored::kmb::Failure;
 use engine::systems::SystemEntry;
 
 /// Names the file to the process.
@@ -14,7 +14,7 @@ pub(super) const VARIABLE: &str = "VOPR_REPLAY_PROGRESS";
 const EVERY: Duration = Duration::from_millis(200);
 
 /// Keeps the file up to date until this process ends.
-pub(super) fn report(system: &SystemEntry, kmb: &KmbFile) {
+pub(super) fn report(system: &SystemEntry, kmb: &Failure) {
     let file = std::env::var_os(VARIABLE).and_then(|path| File::options().write(true).open(path).ok());
     let (Some(mut file), Some(cluster)) = (file, system.description()) else { return };
     let end = kmb.expected.as_ref().map_or(kmb.case.config.heal_at, |violation| violation.at).max(1);

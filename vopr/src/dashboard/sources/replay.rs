@@ -16,12 +16,12 @@ use engine::analysis::timeline;
 use engine::base::clock::Clock;
 use engine::base::error::Error;
 use engine::base::{format, printed};
-use engine::campaigns::data_dir::Failure;
+use engine::campaigns::data_dir::ListedFailure;
 use engine::execute::replay::{Replayed, Replayer};
 use engine::process::report::report_on;
 use engine::stored::comparison::Comparison;
 use engine::stored::description;
-use engine::stored::kmb::KmbFile;
+use engine::stored::kmb::Failure;
 use engine::stored::known::Known;
 use engine::systems::Engine;
 
@@ -88,7 +88,7 @@ pub struct Step {
 
 impl Replay {
     /// Runs the case in this process. Called in the replay process.
-    pub fn of(kmb: &KmbFile) -> Result<Replay, Error> {
+    pub fn of(kmb: &Failure) -> Result<Replay, Error> {
         let mut engine = Engine::for_case(&kmb.case)?;
         progress::report(engine.system(), kmb);
         let replay = printed::recorded(|| Replayer::new(kmb, &Known::default()).recording().replay(&mut engine))?;
@@ -170,7 +170,7 @@ impl Replays {
     }
 
     /// The replay of the smallest case of a failure. The first request starts it, and it outlives that request.
-    pub fn of(&self, failure: &Failure) -> Job {
+    pub fn of(&self, failure: &ListedFailure) -> Job {
         let key = (failure.smallest_file().to_string(), failure.smallest().name());
         let mut kept = self.kept.lock().unwrap_or_else(PoisonError::into_inner);
         if kept.len() >= KEPT && !kept.contains_key(&key) {

@@ -55,7 +55,7 @@ pub(super) fn details(
     if results.interrupted {
         let _ = writeln!(text, "interrupted: the table holds the runs that were done");
     }
-    let only = entries.iter().filter_map(|entry| entry.strip_prefix(sim::invariants::ignored::ONLY));
+    let only = entries.iter().filter_map(|entry| entry.strip_prefix(sim::invariants::check_filter::ONLY));
     let only: Vec<_> = only.map(|entry| known::in_terms(entry, wording(results.system.0))).collect();
     if only.is_empty() {
         let system = SystemEntry::find(results.system.0);

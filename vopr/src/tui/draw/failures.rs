@@ -8,11 +8,9 @@ use ratatui::widgets::{Paragraph, Wrap};
 use crate::tui::app::App;
 use crate::tui::draw::{Theme, boxed, rows, split_in_two};
 use crate::tui::failures::Row;
-use engine::base::clock::Clock;
+use engine::base::format;
 use engine::base::format::printable;
-use engine::base::{format, system_file};
-use engine::campaigns::data_dir::Failure;
-use engine::execute::replay::recheck::Recorded;
+use engine::campaigns::data_dir::ListedFailure;
 use engine::systems::names::system_title;
 
 /// The length at which a text is truncated.
@@ -67,12 +65,12 @@ fn row(row: &Row, app: &App, theme: Theme) -> Line<'static> {
     }
 }
 
-fn describe(app: &App, failure: &Failure, theme: Theme) -> Vec<Line<'static>> {
+fn describe(app: &App, failure: &ListedFailure, theme: Theme) -> Vec<Line<'static>> {
     let kmb = failure.smallest();
     let case = &kmb.case;
     let mut lines = Vec::new();
     let file = app.directory.join(failure.smallest_file());
-    let clock = if case.system == system_file::SYSTEM { Recorded::clock_in(&file) } else { Clock::default() };
+    let clock = kmb.clock();
     let wording = clock.wording(&case.system);
     if let Some(violation) = kmb.expected.as_ref().map(|expected| wording.violation(expected)) {
         let rule = format!("{}: {}", violation.invariant, violation.rule);

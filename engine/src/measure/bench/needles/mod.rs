@@ -84,13 +84,14 @@ pub fn target(system: &'static SystemEntry, name: &str) -> Result<Target, Error>
 
 #[cfg(test)]
 mod tests {
+    use sim::RunOptions;
     use std::collections::BTreeSet;
     use std::path::Path;
 
     use sim::{ActionKind, Case, Part, Verdict};
 
     use super::*;
-    use crate::stored::kmb::Kmb;
+    use crate::stored::kmb::Failure;
     use crate::systems::{Engine, SystemEntry};
 
     /// What a case has and no case of the target can have: a cluster with its parts, or some kinds of faults.
@@ -121,13 +122,13 @@ mod tests {
         let mut shown = BTreeSet::new();
         for entry in folder.read_dir().expect("a folder") {
             let path = entry.expect("an entry").path();
-            let kmb = Kmb::read(&path).expect("a failure file");
+            let kmb = Failure::read(&path).expect("a failure file");
             let name = path.file_stem().and_then(|name| name.to_str()).expect("a name").to_string();
             assert_eq!(kmb.case.bugs, [name.as_str()]);
             assert!(of_system(&kmb.case.system).any(|needle| needle == name), "{name} is a needle");
             if let Ok(system) = SystemEntry::find(&kmb.case.system) {
                 let mut engine = Engine::new(system);
-                let Verdict::Violated(violation) = engine.run(&kmb.case, false).verdict else {
+                let Verdict::Violated(violation) = engine.run(&kmb.case, RunOptions::PLAIN).verdict else {
                     panic!("{name} passes")
                 };
                 let bug = system.find_bug(&name).expect("a bug");
@@ -136,7 +137,7 @@ mod tests {
                 assert_eq!(beyond(&target, &kmb.case), None, "{name} is searched for where its run cannot happen");
                 let mut correct = kmb.case.clone();
                 correct.bugs.clear();
-                let verdict = engine.run(&correct, false).verdict;
+                let verdict = engine.run(&correct, RunOptions::PLAIN).verdict;
                 assert!(!matches!(verdict, Verdict::Violated(_)), "{name}, without the bug: {verdict:?}");
             }
             shown.insert(name);

@@ -6,7 +6,7 @@ use scenarios::rounds::has_rounds;
 use sim::observers::coverage::REGIONS;
 use sim::observers::facts::each_fact;
 use sim::plan::round::RoundStep;
-use sim::{Observation, Seen};
+use sim::{Observation, RunOptions, Seen};
 
 use super::*;
 use crate::search::fuzzing::INPUT_BYTES_MAX;
@@ -24,7 +24,7 @@ fn search(target: &Target, without: &[&str], runs: u32) -> Vec<Plan> {
     let mut data = [0; INPUT_BYTES_MAX];
     let plan = |seed| {
         let size = mutator.mutate(&mut data, 0, INPUT_BYTES_MAX, seed, None);
-        engine.run(&target.case(&[], &data[..size]), false);
+        engine.run(&target.case(&[], &data[..size]), RunOptions::PLAIN);
         mutator.saw_run(&data[..size], &engine, false);
         codec::decode(&data[..size])
     };
@@ -39,7 +39,7 @@ fn goes_on(plan: &Plan) -> bool {
 fn a_plan_up_to_a_step_repeats_its_run_and_ends_its_rounds_there() {
     let (target, mut engine, mut checked) = (target("swarm"), Engine::new(&SYSTEMS[0]), 0);
     let mut run = |plan: &Plan| {
-        engine.run(&target.case(&[], &codec::encode(plan)), true);
+        engine.run(&target.case(&[], &codec::encode(plan)), RunOptions::RECORDED);
         let in_rounds = |seen: &&Seen| !matches!(seen.what, Observation::Conditions { sound: true, .. });
         (engine.facts().to_vec(), engine.recorded().iter().take_while(in_rounds).copied().collect::<Vec<_>>())
     };
@@ -74,7 +74,7 @@ fn named_targets_and_the_default_one_go_on_from_steps_unless_the_feedback_is_off
 fn each_pair_of_facts_is_a_slot_of_the_coverage_map() {
     let (target, mut engine) = (target("swarm"), Engine::new(&SYSTEMS[0]));
     let region = REGIONS.into_iter().find(|region| region.name == "replica states").unwrap();
-    engine.run(&target.case(&[], &codec::encode(&search(&target, &["fresh", "script"], 1)[0])), false);
+    engine.run(&target.case(&[], &codec::encode(&search(&target, &["fresh", "script"], 1)[0])), RunOptions::PLAIN);
     let reached: BTreeSet<u32> = engine.reached().iter().copied().collect();
     assert!(engine.facts().len() > 3);
     for FactsAt { facts, .. } in engine.facts() {

@@ -20,12 +20,11 @@ use engine::base::files::Existing;
 use engine::base::text::markdown;
 use engine::base::verdict::Asker;
 use engine::base::{exit, files, format, printed, system_file, terminal};
-use engine::execute::replay::recheck::Recorded;
-use engine::stored::kmb::{KmbError, KmbFile};
+use engine::stored::kmb::{Failure, KmbError};
 use engine::systems::{Engine, SystemEntry};
 use scenarios::described::{Description, Inspection, NodeFiles};
 use serde_json::json;
-use sim::Verdict;
+use sim::{RunOptions, Verdict};
 
 use self::described::Described;
 use self::omissions::Omissions;
@@ -62,7 +61,7 @@ pub(crate) struct Arguments {
 }
 
 impl Arguments {
-    fn folder(&self, kmb: &KmbFile) -> PathBuf {
+    fn folder(&self, kmb: &Failure) -> PathBuf {
         self.output.clone().unwrap_or_else(|| format!("report-{}", kmb.name()).into())
     }
 }
@@ -187,7 +186,7 @@ fn failure_file(file: &Path, engine: &Engine, outcome: &sim::Outcome) -> Result<
     let original = std::fs::read(file).map_err(|error| Error::io("read", file, &error, "check the path"))?;
     let Some(description) = engine.system().description() else { return Ok(original) };
     let unusable = |error: KmbError| Error::usage(format!("{}: {error}", format::path(file)));
-    let (mut kmb, recorded) = Recorded::decode(&original).map_err(unusable)?;
+    let mut kmb = Failure::decode(&original).map_err(unusable)?;
     if let Some(expected) = &mut kmb.expected {
         match &outcome.verdict {
             Verdict::Violated(today) if expected.matches(today) => {
@@ -195,16 +194,16 @@ fn failure_file(file: &Path, engine: &Engine, outcome: &sim::Outcome) -> Result<
             }
             _ => {
                 (expected.rule, expected.seen) =
-                    (description.masked(&expected.rule), description.masked(&expected.seen))
+                    (description.masked(&expected.rule), description.masked(&expected.seen));
             }
         }
     }
-    recorded.encode(&kmb).map_err(unusable)
+    kmb.encode_as_it_is().map_err(unusable)
 }
 
 /// The files but for the README, and the README.
 fn contents(
-    kmb: &KmbFile,
+    kmb: &Failure,
     arguments: &Arguments,
     described: Option<&Described>,
     omissions: &mut Omissions,
@@ -213,7 +212,7 @@ fn contents(
     let of_nodes = Rc::<RefCell<NodeFiles>>::default();
     let inspection = Inspection { files: Some(of_nodes.clone()), process: None };
     let mut engine = Engine::inspected(SystemEntry::find(&kmb.case.system)?, inspection);
-    let outcome = printed::recorded(|| engine.run(&kmb.case, true))?;
+    let outcome = printed::recorded(|| engine.run(&kmb.case, RunOptions::RECORDED))?;
     let NodeFiles { copies, left_out, withheld, read, .. } = of_nodes.take();
     for (path, why) in withheld {
         omissions.add_data(&path, why);
@@ -295,7 +294,7 @@ fn contents(
     Ok((files, readme))
 }
 
-fn how_to_replay(kmb: &KmbFile, engine: &Engine, replay: &str) -> String {
+fn how_to_replay(kmb: &Failure, engine: &Engine, replay: &str) -> String {
     let (system, version) = (engine.system(), engine::base::version::VERSION);
     let (tested, found) = if system.is_described() {
         ("the programs below".into(), "not recorded".into())

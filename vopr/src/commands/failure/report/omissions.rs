@@ -20,7 +20,7 @@ pub(super) struct Omissions {
 fn words(omission: &Omission) -> String {
     match omission {
         Omission::File(why) => format!("the whole file ({why})"),
-        Omission::Values(names) => format!("the value of {}", Vec::from_iter(names.iter().cloned()).join(", ")),
+        Omission::Values(names) => format!("the value of {}", names.iter().cloned().collect::<Vec<_>>().join(", ")),
     }
 }
 

@@ -4,8 +4,7 @@ use std::path::Path;
 
 use scenarios::Release;
 use scenarios::described::Inspection;
-use sim::world::input::encoding::without_draws;
-use sim::{Case, Verdict};
+use sim::{Case, RunOptions, Verdict};
 
 use super::report::Report;
 use super::{Arguments, attach};
@@ -14,22 +13,17 @@ use engine::base::error::Error;
 use engine::base::files::Existing;
 use engine::base::{debugger, exit, files, printed, terminal};
 use engine::execute::past_known;
-use engine::execute::replay::recheck::{Recheck, Recorded};
+use engine::execute::replay::recheck::Recheck;
 use engine::execute::replay::{Replay, Replayed, Replayer};
+use engine::migrate::revision::REVISION;
 use engine::search::targets::Target;
 use engine::stored::comparison::Comparison;
-use engine::stored::kmb::{Kmb, KmbFile, Origin};
+use engine::stored::kmb::{Failure, Origin};
 use engine::stored::known::Known;
 use engine::systems::{Engine, SystemEntry};
 
 /// Replays the file, and prints the result. `record` is the file of a raw input, or one that may be rewritten.
-pub(super) fn run(
-    common: &Common,
-    arguments: &Arguments,
-    kmb: &KmbFile,
-    notes: &Recorded,
-    record: Option<&Path>,
-) -> Result<u8, Error> {
+pub(super) fn run(common: &Common, arguments: &Arguments, kmb: &Failure, record: Option<&Path>) -> Result<u8, Error> {
     let mut engine = Engine::for_case(&kmb.case)?;
     let is_raw = arguments.target.is_some() || record.is_some() && !arguments.rewrites();
     let earlier = if is_raw { earlier_meaning(arguments, kmb, &mut engine)? } else { None };
@@ -37,9 +31,7 @@ pub(super) fn run(
     let known = arguments.known.resolve(engine.system())?;
     let behind = if arguments.break_at.is_none() { behind_known(kmb, &known, &mut engine) } else { None };
     let kmb = behind.as_ref().unwrap_or(kmb);
-    let notes = &mut notes.clone();
-    notes.is_plain_input = is_raw || is_plain_input(kmb, engine.system());
-    let mut replayer = Replayer::new(kmb, &known);
+    let mut replayer = Replayer::new(kmb, &known).of_plain_input(is_raw || is_plain_input(kmb, engine.system()));
     if let Some(event) = arguments.break_at.filter(|_| engine.system().is_described()) {
         engine = Engine::inspected(engine.system(), Inspection { files: None, process: Some(attach::offer) });
         engine.pause_before(event, attach::wait);
@@ -49,13 +41,13 @@ pub(super) fn run(
         replayer = replayer.with_other_seeds(arguments.other_seeds, arguments.limits.of_a_run().time_of_a_run() / 4);
     }
     let Recheck { replay, differences } = if common.verbose {
-        printed::recorded(|| Recheck::of(replayer.recording(), notes, &mut engine))??
+        printed::recorded(|| Recheck::of(&replayer.recording(), &mut engine))??
     } else {
-        Recheck::of(replayer, notes, &mut engine)?
+        Recheck::of(&replayer, &mut engine)?
     };
     let stored = record.and_then(|file| Some((file, to_store(arguments, kmb, &replay, replay.exit_code(&known))?)));
     let is_marked = arguments.mark_fixed && stored.is_some();
-    let recorded = stored.as_ref().map_or(Ok(()), |(file, kmb)| write(kmb, is_marked.then(|| notes.clone()), file));
+    let recorded = stored.as_ref().map_or(Ok(()), |(file, kmb)| write(kmb, file));
     let code = if arguments.no_check_invariants || is_marked { exit::CLEAN } else { replay.exit_code(&known) };
     let report = Report {
         kmb,
@@ -72,58 +64,52 @@ pub(super) fn run(
 }
 
 /// Whether the file has the whole case of a fuzzer's input, as `corpus export` writes it.
-fn is_plain_input(kmb: &KmbFile, system: &'static SystemEntry) -> bool {
+fn is_plain_input(kmb: &Failure, system: &'static SystemEntry) -> bool {
     let (None, Origin::Fuzz { target, input }) = (kmb.digest, &kmb.origin) else { return false };
     Target::find(system, target, None)
-        .is_ok_and(|target| without_draws(&target.case(&kmb.case.bugs, input)) == without_draws(&kmb.case))
+        .is_ok_and(|target| target.case(&kmb.case.bugs, input).without_draws() == kmb.case.without_draws())
 }
 
 /// A fuzzer also saves an input whose violation comes after a known cause. Returns the case that shows such a violation.
-fn behind_known(kmb: &KmbFile, known: &Known, engine: &mut Engine) -> Option<KmbFile> {
+fn behind_known(kmb: &Failure, known: &Known, engine: &mut Engine) -> Option<Failure> {
     if kmb.expected.is_some() || known.entries().is_empty() {
         return None;
     }
-    let outcome = engine.run_with_step(&kmb.case, false);
+    let outcome = engine.run(&kmb.case, RunOptions::PLAIN);
     let (case, _) = past_known::violation_behind(engine, &kmb.case, &outcome, known)?;
-    Some(KmbFile::new(case, &kmb.system_version, kmb.origin.clone(), None))
+    Some(Failure::new(case, &kmb.system_version, kmb.origin.clone(), None))
 }
 
 /// The new content of the file, if the replay is to change it.
-fn to_store(arguments: &Arguments, kmb: &KmbFile, replay: &Replay, code: u8) -> Option<KmbFile> {
+fn to_store(arguments: &Arguments, kmb: &Failure, replay: &Replay, code: u8) -> Option<Failure> {
     let is_stored = match replay.verdict {
         Replayed::Changed | Replayed::Undecided if arguments.mark_fixed => {
-            let today =
-                Kmb { system_version: SystemEntry::find(&kmb.case.system).ok()?.version.into(), ..kmb.kmb.clone() };
-            return Some(KmbFile::of_this_revision(today, kmb.step.clone()));
+            // It keeps the record of its cluster, since it still describes the run that failed.
+            let system_version = SystemEntry::find(&kmb.case.system).ok()?.version.into();
+            return Some(Failure { system_version, revision: Some(REVISION), is_marked_fixed: true, ..kmb.clone() });
         }
         Replayed::Compared(Comparison::Same | Comparison::OtherTrace) => arguments.renew,
         // These are the files of raw inputs.
         Replayed::Compared(Comparison::New) | Replayed::CutOff => !arguments.rewrites() && code != exit::CLEAN,
         _ => false,
     };
-    let file = KmbFile::new(replay.case.clone(), &kmb.system_version, kmb.origin.clone(), Some(&replay.outcome));
-    is_stored.then(|| KmbFile { step: replay.result.cause().and_then(|cause| cause.step.clone()), ..file })
+    let file = Failure::new(replay.case.clone(), &kmb.system_version, kmb.origin.clone(), Some(&replay.outcome));
+    let step = replay.result.cause().and_then(|cause| cause.step.clone());
+    is_stored.then(|| Failure { step, renamed: kmb.renamed.clone(), ..file })
 }
 
-/// A file that is `marked` as fixed keeps these notes, since it still describes the run that failed.
-fn write(kmb: &KmbFile, marked: Option<Recorded>, file: &Path) -> Result<(), Error> {
-    let bytes = match marked {
-        Some(mut notes) => {
-            notes.is_marked_fixed = true;
-            notes.encode(kmb)
-        }
-        None => kmb.encode(),
-    };
+fn write(kmb: &Failure, file: &Path) -> Result<(), Error> {
+    let bytes = if kmb.is_marked_fixed { kmb.encode_as_it_is() } else { kmb.encode() };
     let bytes = bytes.map_err(|error| Error::Internal(error.to_string()))?;
     files::write(file, Existing::Edit, &bytes).map_err(|error| Error::io("write", file, &error, "make room"))
 }
 
 /// An input does not say which release wrote it. Returns the case that a raw input was in an earlier release, if that one fails
 /// and today's does not.
-fn earlier_meaning(arguments: &Arguments, kmb: &KmbFile, engine: &mut Engine) -> Result<Option<KmbFile>, Error> {
+fn earlier_meaning(arguments: &Arguments, kmb: &Failure, engine: &mut Engine) -> Result<Option<Failure>, Error> {
     let (None, Origin::Fuzz { target, input }) = (arguments.release.written_by, &kmb.origin) else { return Ok(None) };
     let target = Target::find(engine.system(), target, None)?;
-    let mut fails = |case: &Case| matches!(engine.run(case, false).verdict, Verdict::Violated(_));
+    let mut fails = |case: &Case| matches!(engine.run(case, RunOptions::PLAIN).verdict, Verdict::Violated(_));
     let cases = Release::ALL
         .iter()
         .filter_map(|release| Some((*release, target.case_of(*release, &kmb.case.bugs, input).ok()?)));
@@ -134,5 +120,5 @@ fn earlier_meaning(arguments: &Arguments, kmb: &KmbFile, engine: &mut Engine) ->
         "the input passes as it is read today, but had other actions in the release {}, and these are run",
         release.name()
     ));
-    Ok(Some(KmbFile::new(case, &kmb.system_version, kmb.origin.clone(), None)))
+    Ok(Some(Failure::new(case, &kmb.system_version, kmb.origin.clone(), None)))
 }

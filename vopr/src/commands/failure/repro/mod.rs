@@ -83,9 +83,9 @@ impl Arguments {
 /// Runs the command.
 pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     if let Some(record) = &common.here {
-        let (kmb, recorded) = guard::handed_over_recorded()?;
+        let kmb = guard::handed_over()?;
         subprocess::end_with_parent();
-        return here::run(common, arguments, &kmb, &recorded, record.as_deref());
+        return here::run(common, arguments, &kmb, record.as_deref());
     }
     let sources = sources::of(arguments)?;
     let source = match &sources[..] {
@@ -94,12 +94,12 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
         _ => return run_many(common, arguments, &sources),
     };
     if arguments.break_at.is_some() {
-        let (kmb, recorded) = source.read(arguments)?;
+        let kmb = source.read(arguments)?;
         // A debugger follows this process, not another one.
         if !SystemEntry::find(&kmb.case.system)?.is_described() {
             debugger::expect(&format::path_argument(&engine::base::text::started_as()))?;
         }
-        return here::run(common, arguments, &guard::restored(&kmb)?, &recorded, None);
+        return here::run(common, arguments, &guard::restored(&kmb)?, None);
     }
     let (code, output) = run_in_another_process(common, arguments, source)?;
     guard::print_output(code, &output)
@@ -154,7 +154,7 @@ fn run_many(common: &Common, arguments: &Arguments, sources: &[Source]) -> Resul
 
 /// Runs the case of a file in another process. Returns the exit code and the output, which say so if that process dies.
 fn run_in_another_process(common: &Common, arguments: &Arguments, source: &Source) -> Result<(u8, Vec<u8>), Error> {
-    let (kmb, recorded) = &source.read(arguments)?;
+    let kmb = &source.read(arguments)?;
     let record = source.is_raw().then(|| kmb.write_new(&arguments.output_directory.path));
     let record = record.and_then(|written| match written {
         Ok(file) => Some(file),
@@ -165,8 +165,8 @@ fn run_in_another_process(common: &Common, arguments: &Arguments, source: &Sourc
             None
         }
     });
-    let ending = guard::start_recorded(
-        (kmb, recorded),
+    let ending = guard::start(
+        kmb,
         record.as_deref().or(arguments.rewrites().then_some(source.path())),
         arguments.limits.of_a_run(),
         &AtomicBool::new(false),

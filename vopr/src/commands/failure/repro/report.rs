@@ -17,7 +17,7 @@ use engine::cases::crash;
 use engine::execute::replay::{Replay, Replayed, has_changed};
 use engine::stored::comparison::Comparison;
 use engine::stored::description;
-use engine::stored::kmb::KmbFile;
+use engine::stored::kmb::Failure;
 use engine::stored::known::Entry;
 use engine::systems::Engine;
 
@@ -26,7 +26,7 @@ const DIFFERENCES_MAX: usize = 12;
 
 /// The result of a replay.
 pub(super) struct Report<'a> {
-    pub kmb: &'a KmbFile,
+    pub kmb: &'a Failure,
     pub engine: &'a Engine,
     pub replay: &'a Replay,
     /// How today's cluster differs from the one that the file records.
@@ -184,7 +184,7 @@ impl Report<'_> {
 /// The report that the process that ran the case has died.
 pub(super) fn died(
     common: &Common,
-    kmb: &KmbFile,
+    kmb: &Failure,
     file: Option<&Path>,
     how: &str,
     known: Option<&Entry>,
@@ -210,7 +210,7 @@ pub(super) fn died(
 }
 
 /// How the traces compare, in a line.
-fn traces(kmb: &KmbFile, outcome: &Outcome) -> &'static str {
+fn traces(kmb: &Failure, outcome: &Outcome) -> &'static str {
     match kmb.digest {
         None => "the file has no digest to compare with; invariants were not checked\n",
         Some(digest) if digest == outcome.digest => "the same digest; invariants were not checked\n",
@@ -219,7 +219,7 @@ fn traces(kmb: &KmbFile, outcome: &Outcome) -> &'static str {
 }
 
 /// Reports whether the file is from another version, because the result may differ then.
-fn versions(kmb: &KmbFile, engine: &Engine, text: &mut String) {
+fn versions(kmb: &Failure, engine: &Engine, text: &mut String) {
     let system = engine.system();
     if kmb.system_version != system.version {
         let name = system.name;
@@ -231,7 +231,7 @@ fn versions(kmb: &KmbFile, engine: &Engine, text: &mut String) {
     }
 }
 
-fn describe(kmb: &KmbFile, outcome: &Outcome, clock: Clock, text: &mut String) {
+fn describe(kmb: &Failure, outcome: &Outcome, clock: Clock, text: &mut String) {
     let committed = if kmb.case.system == engine::base::system_file::SYSTEM {
         String::new()
     } else {
@@ -246,7 +246,7 @@ fn describe(kmb: &KmbFile, outcome: &Outcome, clock: Clock, text: &mut String) {
         outcome.actions_skipped,
         outcome.digest
     );
-    for entry in outcome.ignored.iter().filter(|entry| kmb.case.ignored.contains(entry)) {
+    for entry in outcome.ignored.iter().filter(|entry| kmb.case.checks.ignored().any(|it| it == *entry)) {
         let _ = writeln!(text, "ignored, as when it was found: {}", format::printable(entry));
     }
     if let Some(violation) = &outcome.beyond_the_promise {

@@ -3,15 +3,14 @@
 use std::path::{Path, PathBuf};
 
 use super::Arguments;
-use crate::commands::failure::{kmb_files, read_recorded};
+use crate::commands::failure::{kmb_files, read_kmb};
 use engine::base::error::Error;
 use engine::base::{format, terminal};
 use engine::entry::fuzz_entry;
-use engine::execute::replay::recheck::Recorded;
 use engine::search::corpus::{self, Input};
 use engine::search::input_paths;
 use engine::search::targets::Target;
-use engine::stored::kmb::{FILE_BYTES_MAX, KmbFile, MAGIC, Origin, read_bounded, read_stored};
+use engine::stored::kmb::{FILE_BYTES_MAX, Failure, MAGIC, Origin, read_bounded, read_stored};
 use engine::stored::packed::is_packed;
 use engine::systems::{Engine, SystemEntry};
 
@@ -90,21 +89,21 @@ impl Source {
     }
 
     /// Reads it as a failure file whose case can be run.
-    pub fn read(&self, arguments: &Arguments) -> Result<(KmbFile, Recorded), Error> {
-        let (kmb, recorded) = match self {
-            Source::Raw { target, input } => (convert(arguments, target, &input.bytes)?, Recorded::default()),
-            Source::Kmb(path) => read_recorded(path)?,
+    pub fn read(&self, arguments: &Arguments) -> Result<Failure, Error> {
+        let kmb = match self {
+            Source::Raw { target, input } => convert(arguments, target, &input.bytes)?,
+            Source::Kmb(path) => read_kmb(path)?,
         };
         if let Some(named) = arguments.system.other_than(&kmb.case.system) {
             let (file, own) = (format::path(self.path()), format::printable(&kmb.case.system));
             terminal::tell(&format!("warning: {file} is replayed on its own system, {own}, and not on {named}"));
         }
-        Engine::for_case(&kmb.case).map(|_| (kmb, recorded))
+        Engine::for_case(&kmb.case).map(|_| kmb)
     }
 }
 
 /// Converts a raw input of a fuzzer to a failure file that expects nothing.
-fn convert(arguments: &Arguments, target: &str, input: &[u8]) -> Result<KmbFile, Error> {
+fn convert(arguments: &Arguments, target: &str, input: &[u8]) -> Result<Failure, Error> {
     let (system, mut bugs) = arguments.system.resolve()?;
     // The fuzz target that saved the input took its planted bugs from this variable.
     if let Some(names) = std::env::var("VOPR_BUGS").ok().filter(|names| bugs.is_empty() && !names.trim().is_empty()) {
@@ -122,5 +121,5 @@ fn convert(arguments: &Arguments, target: &str, input: &[u8]) -> Result<KmbFile,
         Some(release) => target.case_of(release, &bugs, input)?,
         None => target.case(&bugs, input),
     };
-    Ok(KmbFile::new(case, system.version, Origin::Fuzz { target: target.name, input: input.to_vec() }, None))
+    Ok(Failure::new(case, system.version, Origin::Fuzz { target: target.name, input: input.to_vec() }, None))
 }

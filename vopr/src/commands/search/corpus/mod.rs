@@ -22,7 +22,7 @@ use engine::base::terminal::{DOUBTFUL, styled, tell};
 use engine::search::corpus::Input;
 use engine::search::targets::Target;
 use engine::search::{corpus, input_paths};
-use engine::stored::kmb::{KmbFile, Origin};
+use engine::stored::kmb::{Failure, Origin};
 use engine::stored::known::Known;
 
 /// What `vopr corpus` does.
@@ -209,7 +209,7 @@ fn import(common: &Common, arguments: &Import) -> Result<(), Error> {
             count(there.insert(bytes.clone()) && write(&folder, None, &bytes)?);
             continue;
         }
-        let expressed = KmbFile::decode(&bytes).map_err(|error| error.to_string()).and_then(|kmb| {
+        let expressed = Failure::decode(&bytes).map_err(|error| error.to_string()).and_then(|kmb| {
             let exactly = corpus::express(&target, &kmb);
             exactly.or_else(|why| if arguments.nearest { corpus::nearest(&target, &kmb) } else { Err(why) })
         });
@@ -255,7 +255,7 @@ fn export(common: &Common, arguments: &Export) -> Result<(), Error> {
         let name = path.file_name().unwrap_or_default().to_string_lossy();
         let plain = |letter: char| if letter.is_ascii_alphanumeric() || "-_.".contains(letter) { letter } else { '-' };
         let stem: String = name.chars().map(plain).take(100).collect();
-        let kmb = KmbFile::new(case, target.system.version, origin, None);
+        let kmb = Failure::new(case, target.system.version, origin, None);
         match kmb.encode() {
             // An input that is too long for a file is not an input of a plan.
             Ok(_) if !kmb.is_readable() => leave_out(&format!("{}: too long for an input", path.display())),

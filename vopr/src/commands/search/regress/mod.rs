@@ -21,7 +21,7 @@ use engine::search::fuzzing::seed_corpus;
 use engine::search::regress::Regress;
 use engine::search::regress::outcome::Compared;
 use engine::search::targets::Target;
-use engine::stored::kmb::KmbFile;
+use engine::stored::kmb::Failure;
 use engine::systems::SystemEntry;
 use report::{Report, Saved, Verdict};
 
@@ -126,7 +126,7 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
 }
 
 /// The files that `--failures` names.
-fn failures(system: &SystemEntry, paths: &[PathBuf]) -> Result<Vec<KmbFile>, Error> {
+fn failures(system: &SystemEntry, paths: &[PathBuf]) -> Result<Vec<Failure>, Error> {
     let read = |path: &PathBuf| {
         let file = read_kmb(path)?;
         if file.case.system != system.name {

@@ -13,7 +13,7 @@ use engine::cases::cause::Cause;
 use engine::process::judge::Ended;
 use engine::search::regress::outcome::Compared;
 use engine::search::regress::{Basis, Counts, Difference, Kind, Rates, Regress};
-use engine::stored::kmb::KmbFile;
+use engine::stored::kmb::Failure;
 
 /// What a difference between the builds is, in the order of the report.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -95,7 +95,7 @@ impl Saved {
     }
 }
 
-fn save(kmb: &KmbFile, prefix: &str, folder: &Path) -> Result<PathBuf, Error> {
+fn save(kmb: &Failure, prefix: &str, folder: &Path) -> Result<PathBuf, Error> {
     let bytes = kmb.encode().map_err(|error| Error::Internal(error.to_string()))?;
     files::write_new(folder, &format!("{prefix}-{}", kmb.name()), "kmb", &bytes)
         .map_err(|error| Error::io("write to", folder, &error, "make room or choose another --output-dir"))
@@ -170,13 +170,6 @@ impl Printed for Report<'_> {
         if left_out > 0 {
             let cases = count(left_out as usize, "case was", "cases were");
             let _ = writeln!(text, "{cases} left out, since three runs had hung or were cut off");
-        }
-        if self.compared.counts.too_new > 0 {
-            let cases = count(self.compared.counts.too_new as usize, "case was", "cases were");
-            let _ = writeln!(
-                text,
-                "{cases} left out, which the earlier build cannot read; build both with this version of vopr"
-            );
         }
         if stops_at_known {
             text.push_str("the earlier build cannot run past its own bugs, so they may hide a regression; build both with this version of vopr\n");

@@ -139,7 +139,7 @@ fn plan(case: &Case, engine: &Engine, violation: &Violation) -> Result<Value, Ve
     if owed.is_empty() && *invariant != NO_PANIC && description.clients().invariant() != Some(invariant) {
         gaps.push(format!("the check `{invariant}: {rule}`"));
     }
-    if sim::world::input::stored_steps(case).is_some() {
+    if case.steps.is_some() {
         gaps.push("the steps of the case".into());
     }
     if engine.recorded().iter().any(|seen| sim::world::failover::staying_away(seen).is_some()) {

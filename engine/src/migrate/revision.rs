@@ -8,9 +8,8 @@
 //!
 //! Raise the revision once between two releases. `scripts/released-failures` checks these lists against the files of each release.
 
-use sim::Outcome;
 use sim::invariants::ignored;
-use sim::world::input::RunInput;
+use sim::{Case, Outcome};
 
 /// The revision of the behaviour of the simulator and its adapters. It grows whenever a case gets another trace; `just renew` then
 /// brings the kept files up to date.
@@ -68,7 +67,7 @@ fn successors_in(renamed: Renamed, entry: &str) -> &'static [&'static str] {
 
 /// Whether a stored entry, which is an invariant or `invariant: rule`, is about this rule of today.
 pub fn covers(entry: &str, invariant: &str, rule: &str) -> bool {
-    covers_in(RENAMED, entry, invariant, rule) || super::endings::covers(entry, invariant, rule)
+    covers_in(RENAMED, entry, invariant, rule) || super::causes::covers(entry, invariant, rule)
 }
 
 fn covers_in(renamed: Renamed, entry: &str, invariant: &str, rule: &str) -> bool {
@@ -77,21 +76,21 @@ fn covers_in(renamed: Renamed, entry: &str, invariant: &str, rule: &str) -> bool
 }
 
 /// Runs a case so that a rule which it ignores under an old name is ignored, and reported, under that name still.
-pub(crate) fn run_with_old_names(input: &RunInput, run: impl FnOnce(&RunInput) -> Outcome) -> Outcome {
-    run_with(RENAMED, input, run)
+pub(crate) fn run_with_old_names(case: &Case, run: impl FnOnce(&Case) -> Outcome) -> Outcome {
+    run_with(RENAMED, case, run)
 }
 
-fn run_with(renamed: Renamed, input: &RunInput, run: impl FnOnce(&RunInput) -> Outcome) -> Outcome {
+fn run_with(renamed: Renamed, case: &Case, run: impl FnOnce(&Case) -> Outcome) -> Outcome {
     let names = |entry: &String| successors_in(renamed, entry).iter().map(ToString::to_string);
-    let added: Vec<String> = input.checks.ignored().flat_map(names).collect();
+    let added: Vec<String> = case.checks.ignored().flat_map(names).collect();
     if added.is_empty() {
-        return run(input);
+        return run(case);
     }
-    let mut wider = input.clone();
+    let mut wider = case.clone();
     wider.checks.ignore(added);
     let outcome = run(&wider);
     let is_seen = |entry: &&String| names(entry).chain([(*entry).clone()]).any(|name| outcome.ignored.contains(&name));
-    Outcome { ignored: input.checks.ignored().filter(is_seen).cloned().collect(), ..outcome }
+    Outcome { ignored: case.checks.ignored().filter(is_seen).cloned().collect(), ..outcome }
 }
 
 /// Why a planted bug that a stored case names is gone, if it is.
@@ -107,6 +106,7 @@ pub fn invariant_of<'a>(invariant: &'a str, rule: &str) -> &'a str {
 #[cfg(test)]
 mod tests {
     use scenarios::Scenario;
+    use sim::RunOptions;
 
     use super::*;
     use crate::systems::{Engine, SYSTEMS};
@@ -124,12 +124,12 @@ mod tests {
         const TODAY: &str = "vsr_prefix_property: a view started with a commit number past the log";
         let scenario = Scenario::find("byzantine_inflated_commit").unwrap();
         let mut case = scenario.random_case("vsr", &["dvc-inflated-commit".to_string()], 1);
-        case.ignored = vec!["liveness: old".to_string()];
+        case.checks.ignore(["liveness: old".to_string()]);
         let mut engine = Engine::without_coverage(&SYSTEMS[0]);
-        let mut run = |renamed| run_with(renamed, &RunInput::from(&case), |input| engine.run(&input.to_case(), false));
+        let mut run = |renamed| run_with(renamed, &case, |case| engine.run(case, RunOptions::PLAIN));
         let (plain, renamed) = (run(&[]), run(&[("liveness: old", &[TODAY])]));
         assert!(plain.ignored.is_empty() && plain.verdict != renamed.verdict, "{plain:?}");
-        assert_eq!(renamed.ignored, case.ignored);
+        assert_eq!(renamed.ignored, ["liveness: old"]);
     }
 
     #[test]
@@ -145,7 +145,8 @@ mod tests {
         const DIGESTS: [u64; REVISION as usize] = [0x95f1_1f84_2a2d_eabf; 7];
         let mut engine = Engine::without_coverage(&SYSTEMS[0]);
         let built_in = Scenario::all().filter(|scenario| scenario.kind.is_some());
-        let digests = built_in.map(|scenario| engine.run(&scenario.random_case("vsr", &[], 1), false).digest);
+        let digests =
+            built_in.map(|scenario| engine.run(&scenario.random_case("vsr", &[], 1), RunOptions::PLAIN).digest);
         let digest = digests.fold(0, u64::wrapping_add);
         assert_eq!(Some(&digest), DIGESTS.last(), "{digest:#x}");
     }
