@@ -16,6 +16,7 @@ use support::{directory, json, stdout, vopr};
 const SYSTEM: &str = "textbook-raft";
 
 fn system() -> &'static SystemEntry {
+    vopr::for_macros::register_systems();
     SystemEntry::find(SYSTEM).expect("it is built in")
 }
 

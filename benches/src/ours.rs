@@ -9,7 +9,7 @@ use crate::workload as w;
 
 /// A world that is reused for each run, as a fuzzer does.
 pub struct Ours {
-    world: World<Vsr>,
+    world: World,
     case: Case,
 }
 
@@ -43,7 +43,7 @@ impl Ours {
             ..Case::default()
         };
         case.check().expect("the case can be run");
-        Ours { world: World::new(), case }
+        Ours { world: World::of::<Vsr>(), case }
     }
 }
 

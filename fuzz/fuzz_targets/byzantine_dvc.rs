@@ -1,4 +1,4 @@
 //! The fuzz target `byzantine_dvc`. `vopr scenarios` describes it.
 #![no_main]
 
-engine::fuzz_target!("byzantine_dvc", vopr_fuzz::setup());
+vopr::fuzz_target!("byzantine_dvc", vopr_fuzz::setup());

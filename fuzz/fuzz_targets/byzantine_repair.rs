@@ -1,4 +1,4 @@
 //! The fuzz target `byzantine_repair`. `vopr scenarios` describes it.
 #![no_main]
 
-engine::fuzz_target!("byzantine_repair", vopr_fuzz::setup());
+vopr::fuzz_target!("byzantine_repair", vopr_fuzz::setup());

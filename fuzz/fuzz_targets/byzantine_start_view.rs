@@ -1,4 +1,4 @@
 //! The fuzz target `byzantine_start_view`. `vopr scenarios` describes it.
 #![no_main]
 
-engine::fuzz_target!("byzantine_start_view", vopr_fuzz::setup());
+vopr::fuzz_target!("byzantine_start_view", vopr_fuzz::setup());

@@ -1,4 +1,4 @@
 //! The fuzz target `clock`. `vopr scenarios` describes it.
 #![no_main]
 
-engine::fuzz_target!("clock", vopr_fuzz::setup());
+vopr::fuzz_target!("clock", vopr_fuzz::setup());

@@ -1,4 +1,4 @@
 //! The fuzz target `gray_network`. `vopr scenarios` describes it.
 #![no_main]
 
-engine::fuzz_target!("gray_network", vopr_fuzz::setup());
+vopr::fuzz_target!("gray_network", vopr_fuzz::setup());

@@ -1,4 +1,4 @@
 //! The fuzz target `multi_tenant`. `vopr scenarios` describes it.
 #![no_main]
 
-engine::fuzz_target!("multi_tenant", vopr_fuzz::setup());
+vopr::fuzz_target!("multi_tenant", vopr_fuzz::setup());

@@ -1,4 +1,4 @@
 //! The fuzz target `reconfiguration`. `vopr scenarios` describes it.
 #![no_main]
 
-engine::fuzz_target!("reconfiguration", vopr_fuzz::setup());
+vopr::fuzz_target!("reconfiguration", vopr_fuzz::setup());

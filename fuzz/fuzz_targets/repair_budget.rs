@@ -1,4 +1,4 @@
 //! The fuzz target `repair_budget`. `vopr scenarios` describes it.
 #![no_main]
 
-engine::fuzz_target!("repair_budget", vopr_fuzz::setup());
+vopr::fuzz_target!("repair_budget", vopr_fuzz::setup());

@@ -1,4 +1,4 @@
 //! The fuzz target `scrub`. `vopr scenarios` describes it.
 #![no_main]
 
-engine::fuzz_target!("scrub", vopr_fuzz::setup());
+vopr::fuzz_target!("scrub", vopr_fuzz::setup());

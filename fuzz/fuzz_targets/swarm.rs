@@ -1,4 +1,4 @@
 //! The fuzz target `swarm`, which `vopr fuzz` has by default: all scenarios, and random clusters.
 #![no_main]
 
-engine::fuzz_target!("swarm", vopr_fuzz::setup());
+vopr::fuzz_target!("swarm", vopr_fuzz::setup());

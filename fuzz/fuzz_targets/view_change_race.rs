@@ -1,4 +1,4 @@
 //! The fuzz target `view_change_race`. `vopr scenarios` describes it.
 #![no_main]
 
-engine::fuzz_target!("view_change_race", vopr_fuzz::setup());
+vopr::fuzz_target!("view_change_race", vopr_fuzz::setup());

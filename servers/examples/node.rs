@@ -7,7 +7,7 @@ use std::process::ExitCode;
 
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 fn run() -> Result<ExitCode, String> {
-    use door::{Effect, Ending, Launch, Machine, Program, prepare};
+    use servers::{Effect, Ending, Launch, Machine, Program, prepare};
 
     /// The wall clock begins in 2027.
     const EPOCH: u64 = 1_800_000_000_000_000_000;

@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use std::process::Command;
 use std::sync::mpsc::channel;
 
-use door::Servers;
 use scenarios::Scenario;
 use scenarios::described::{Description, Inspection};
+use servers::Servers;
 use sim::base::time::MILLISECOND;
 use sim::observers::outcomes::ActionOutcome;
 use sim::observers::sites::{Deed, SiteVisit};
@@ -22,7 +22,7 @@ fn cluster() -> (tempfile::TempDir, &'static dyn Description) {
     assert!(compiler.args(["-w", "-pthread", source, "-o", "store"]).current_dir(&here).status().unwrap().success());
     let text = "nodes = 2\nmaelstrom = true\ncrashes = true\nworkload = 'set'\ncalm = '50ms'
         node = \"sh -c 'mkdir -p folder; exec {here}/store nosy'\"";
-    let cluster = Box::leak(door::describe(text, &here.path().join("cluster.toml")).unwrap());
+    let cluster = Box::leak(servers::describe(text, &here.path().join("cluster.toml")).unwrap());
     (here, cluster)
 }
 

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::LazyLock;
 
-use door::{Effect, Launch, Machine, Program, prepare};
+use servers::{Effect, Launch, Machine, Program, prepare};
 
 /// The binary, since `python3` may be a script.
 static PYTHON: LazyLock<PathBuf> = LazyLock::new(|| {

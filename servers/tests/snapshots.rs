@@ -4,9 +4,9 @@
 use std::path::Path;
 use std::process::Command;
 
-use door::Servers;
 use scenarios::described::{Description, Inspection};
 use scenarios::{Draw, Scenario};
+use servers::Servers;
 use sim::base::time::MILLISECOND;
 use sim::{Action, ActionKind, Branch, Case, Onward, Plan, RunOptions, Runner, System, Target, When};
 
@@ -19,7 +19,7 @@ fn cluster() -> &'static dyn Description {
         python.trim()
     );
     let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("../examples/servers/maelstrom/cluster.toml");
-    Box::leak(door::describe(&text, &file).unwrap())
+    Box::leak(servers::describe(&text, &file).unwrap())
 }
 
 /// A case in which one node is down at the branch.

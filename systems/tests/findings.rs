@@ -37,7 +37,7 @@ fn files_in(folder: &Path) -> Vec<(String, Failure)> {
 /// Runs the case with this system.
 fn run<S: System>(kmb: &Failure) -> Verdict {
     let case = Case { system: S::NAME.to_string(), ..kmb.case.clone() };
-    World::<S>::new().run(&case, RunOptions::PLAIN).verdict
+    World::of::<S>().run(&case, RunOptions::PLAIN).verdict
 }
 
 /// Runs the case as far as its own violation: past the rules that name its bug sooner than they did when the file was written.
@@ -48,7 +48,7 @@ fn run_to_the_harm<S: System>(kmb: &Failure) -> Verdict {
     ];
     let mut case = kmb.case.clone();
     case.checks.ignore(SOONER.map(String::from));
-    World::<S>::new().run(&case, RunOptions::PLAIN).verdict
+    World::of::<S>().run(&case, RunOptions::PLAIN).verdict
 }
 
 /// Asserts that each run in the folder breaks its rule in `Found`, and none in `Fixed`.
@@ -92,7 +92,7 @@ fn the_runs_of_raft_0_7_0_show_its_bugs_and_pass_where_the_user_avoids_them() {
         (careful.config.cluster.preferred_leader, careful.config.cluster.pre_vote) = (0, 0);
         (careful.config.cluster.check_quorum, careful.config.cluster.batching) = (1, 0);
         careful.config.cluster.reads_past_log = careful.config.cluster.reads_past_log.min(1);
-        let verdict = World::<Raft>::new().run(&careful, RunOptions::PLAIN).verdict;
+        let verdict = World::of::<Raft>().run(&careful, RunOptions::PLAIN).verdict;
         assert!(!matches!(verdict, Verdict::Violated(_)), "{name}: {verdict:?}");
     }
 }
@@ -110,7 +110,7 @@ fn show_unless_avoided<S: System>(folder: &str, others: &[&str]) {
             continue; // nothing a user does avoids it
         }
         let careful = Case { bugs: Vec::new(), checks: CheckFilter::of(others), ..kmb.case.clone() };
-        let verdict = World::<S>::new().run(&careful, RunOptions::PLAIN).verdict;
+        let verdict = World::of::<S>().run(&careful, RunOptions::PLAIN).verdict;
         assert!(!matches!(verdict, Verdict::Violated(_)), "{name}: {verdict:?}");
     }
 }
@@ -134,7 +134,7 @@ fn the_runs_of_noraft_show_its_bugs_and_pass_where_the_user_avoids_them() {
 fn the_runs_of_raftbare_pass_in_its_successor() {
     for (name, kmb) in files("raftbare-0.2.2") {
         let case = Case { system: Noraft::NAME.to_string(), bugs: Vec::new(), ..kmb.case };
-        let verdict = World::<Noraft>::new().run(&case, RunOptions::PLAIN).verdict;
+        let verdict = World::of::<Noraft>().run(&case, RunOptions::PLAIN).verdict;
         assert!(!matches!(verdict, Verdict::Violated(_)), "{name}: {verdict:?}");
     }
 }
@@ -143,7 +143,7 @@ fn the_runs_of_raftbare_pass_in_its_successor() {
 fn a_leader_of_openraft_that_restarts_reads_nothing_from_the_past() {
     let text = include_str!("openraft-power-losses.toml");
     let scenario = Scenario::from_toml(text).expect("a scenario").of_system::<OpenRaft>();
-    let mut world = World::<OpenRaft>::new();
+    let mut world = World::of::<OpenRaft>();
     for seed in 1..=40 {
         assert_eq!(
             world.run(&scenario.random_case(OpenRaft::NAME, &[], seed), RunOptions::PLAIN).verdict,
@@ -198,7 +198,7 @@ fn the_runs_of_an_earlier_version_of_openraft_pass() {
     for text in [seven, restart] {
         let scenario = Scenario::from_toml(text).expect("a scenario").of_system::<OpenRaft>();
         for seed in 1..=20 {
-            let verdict = World::<OpenRaft>::new()
+            let verdict = World::of::<OpenRaft>()
                 .run(&scenario.random_case(OpenRaft::NAME, &[], seed), RunOptions::PLAIN)
                 .verdict;
             assert_eq!(verdict, Verdict::Passed, "{} {seed}", scenario.name);
@@ -221,7 +221,7 @@ fn bugs_of_the_textbook_without_a_scenario_are_shown_by_runs_that_pass_without_t
     }
     for (name, kmb) in runs {
         let expected = kmb.expected.as_ref().expect("a violation");
-        let mut world = World::<TextbookRaft>::new();
+        let mut world = World::of::<TextbookRaft>();
         let shown = run_to_the_harm::<TextbookRaft>(&kmb);
         assert!(matches!(&shown, Verdict::Violated(violation) if expected.matches(violation)), "{name}: {shown:?}");
         let verdict = world.run(&Case { bugs: Vec::new(), ..kmb.case.clone() }, RunOptions::PLAIN).verdict;

@@ -22,7 +22,7 @@ use textbook_raft::TextbookRaft;
 
 fn outcomes<S: System>(file: &str, runs: u64) -> Vec<Outcome> {
     let text = std::fs::read_to_string(format!("{}/libraries/{file}.toml", env!("CARGO_MANIFEST_DIR"))).unwrap();
-    let (scenario, mut world) = (Scenario::from_toml(&text).unwrap().of_system::<S>(), World::<S>::new());
+    let (scenario, mut world) = (Scenario::from_toml(&text).unwrap().of_system::<S>(), World::of::<S>());
     (1..=runs).map(|seed| world.run(&scenario.random_case(S::NAME, &[], seed), RunOptions::PLAIN)).collect()
 }
 
@@ -68,9 +68,9 @@ fn the_stall_beside_a_deaf_leader_has_a_diagnosis() {
 fn a_promise_before_its_sync_is_named_without_a_crash() {
     fn with<S: System>(bug: &str) -> &'static str {
         let mut case = baseline::<S>(1, &[]);
-        assert_eq!(result(&World::<S>::new().run(&case, RunOptions::PLAIN)), "passed");
+        assert_eq!(result(&World::of::<S>().run(&case, RunOptions::PLAIN)), "passed");
         case.bugs.push(bug.to_string());
-        result(&World::<S>::new().run(&case, RunOptions::PLAIN))
+        result(&World::of::<S>().run(&case, RunOptions::PLAIN))
     }
     let (vote, entry) = ("voted before the vote was durable", "acknowledged an entry before it was durable");
     assert_eq!(with::<TextbookRaft>("vote-sent-early"), vote);
@@ -88,7 +88,7 @@ fn openraft_replaces_a_leader_that_is_gone() {
 #[test]
 fn a_quorum_serves_whatever_fault_the_leader_has_for_good() {
     fn with<S: System>(what: ActionKind) -> (&'static str, u32) {
-        let outcome = World::<S>::new().run(&baseline::<S>(1, &[(450, what)]), RunOptions::PLAIN);
+        let outcome = World::of::<S>().run(&baseline::<S>(1, &[(450, what)]), RunOptions::PLAIN);
         (result(&outcome), outcome.actions_done)
     }
     let (target, none, all) = (Target::Primary, ReplicaSet(0), ReplicaSet(0b111));
@@ -105,7 +105,7 @@ fn a_quorum_serves_whatever_fault_the_leader_has_for_good() {
 #[test]
 fn a_killed_replica_stays_down_and_a_quorum_is_left() {
     let kill = |id| ActionKind::Kill { target: Target::Replica(ReplicaId(id)) };
-    let mut world = World::<Raft>::new();
+    let mut world = World::of::<Raft>();
     let outcome = world.run(&baseline::<Raft>(1, &[(450, kill(0)), (500, kill(1))]), RunOptions::RECORDED);
     assert_eq!((result(&outcome), outcome.actions_done, outcome.actions_skipped), ("passed", 1, 1));
     assert!(world.trace().recorded().iter().all(|seen| seen.what != Observation::Restarted));
@@ -154,7 +154,7 @@ fn tuned<S: System>() -> impl Iterator<Item = Case> {
 #[test]
 fn options_reach_the_library_and_are_reported() {
     fn reported<S: System>() -> usize {
-        let (mut world, mut options) = (World::<S>::new(), BTreeSet::new());
+        let (mut world, mut options) = (World::of::<S>(), BTreeSet::new());
         for mut case in tuned::<S>() {
             // raft's finding 3.
             case.config.cluster.preferred_leader = 0;
@@ -186,7 +186,7 @@ fn followers_of_raft_answer_reads() {
     (case.config.cluster.reads_past_log, case.config.workload.reads) = (3, 1_000_000);
     case.config.workload.clients = 1;
     case.marks.clear();
-    let mut world = World::<Raft>::new();
+    let mut world = World::of::<Raft>();
     assert_eq!(result(&world.run(&case, RunOptions::RECORDED)), "passed");
     let (mut asked, mut served) = (BTreeSet::new(), false);
     for seen in world.trace().recorded() {
@@ -206,7 +206,7 @@ fn followers_of_raft_answer_reads() {
 /// Each is a needle or needs a search if only its consequence counts.
 #[test]
 fn wrong_steps_of_the_textbook_are_named_within_a_few_runs() {
-    let mut world = World::<TextbookRaft>::new();
+    let mut world = World::of::<TextbookRaft>();
     for (bug, scenario, rule) in [
         ("any-round-counts", ScenarioType::Baseline, "a read was answered before a quorum had confirmed the primary"),
         (
@@ -230,7 +230,7 @@ fn wrong_steps_of_the_textbook_are_named_within_a_few_runs() {
 #[test]
 fn a_change_of_the_members_before_a_commit_is_named() {
     let scenario = ScenarioType::ReconfigDuringPartition.create_scenario().of_system::<TextbookRaft>();
-    let mut world = World::<TextbookRaft>::new();
+    let mut world = World::of::<TextbookRaft>();
     let mut run = |bugs: &[String], seed| {
         result(&world.run(&scenario.random_case(TextbookRaft::NAME, bugs, seed), RunOptions::PLAIN))
     };
@@ -260,7 +260,7 @@ fn an_upgrade_has_the_bug_of_its_old_version() {
 #[test]
 fn openraft_stops_at_a_failed_write_and_is_restarted() {
     let fail = ActionKind::DiskError { target: Target::Primary, per_mille: 1000, duration: 100 * MILLISECOND };
-    let mut world = World::<OpenRaft>::new();
+    let mut world = World::of::<OpenRaft>();
     assert_eq!(result(&world.run(&baseline::<OpenRaft>(1, &[(450, fail)]), RunOptions::RECORDED)), "passed");
     assert!(world.trace().recorded().iter().any(|seen| seen.what == Observation::Crashed));
 }

@@ -14,7 +14,7 @@ fn cases<S: System>(name: &str, runs: u64) -> impl Iterator<Item = Case> + use<S
 }
 
 fn run<S: System>(case: &Case) -> Outcome {
-    World::<S>::new().run(case, RunOptions::PLAIN)
+    World::of::<S>().run(case, RunOptions::PLAIN)
 }
 
 #[test]

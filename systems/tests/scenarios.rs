@@ -23,7 +23,7 @@ fn case<S: System>(scenario: &Scenario, seed: u64) -> Case {
 
 /// Runs some seeds of every scenario that applies, each in two worlds.
 fn passes_twice_with_the_same_result<S: System>() {
-    let (mut world, mut other) = (World::<S>::new(), World::<S>::new());
+    let (mut world, mut other) = (World::of::<S>(), World::of::<S>());
     let scenarios = applicable::<S>();
     assert!(scenarios.len() >= 10, "{} makes sense in {} scenarios", S::NAME, scenarios.len());
     for scenario in scenarios {
@@ -46,7 +46,7 @@ fn passes_twice_with_the_same_result<S: System>() {
 /// Runs more seeds, once.
 fn shows_what_each_scenario_is_for<S: System>() {
     const RUNS: u64 = 40;
-    let mut world = World::<S>::new();
+    let mut world = World::of::<S>();
     for scenario in applicable::<S>() {
         let passes = |seed: &u64| world.run(&case::<S>(&scenario, *seed), RunOptions::PLAIN).verdict == Verdict::Passed;
         let count = (1..=RUNS).filter(passes).count() as u64;
@@ -67,7 +67,7 @@ fn omnipaxos_shows_what_each_scenario_is_for() {
 #[test]
 fn a_cluster_whose_leader_never_steps_down_serves_during_a_long_clog() {
     let (scenario, mut world) =
-        (ScenarioType::SwizzleClogging.create_scenario().of_system::<Noraft>(), World::<Noraft>::new());
+        (ScenarioType::SwizzleClogging.create_scenario().of_system::<Noraft>(), World::of::<Noraft>());
     let passed = (1..=60)
         .filter(|seed| world.run(&case::<Noraft>(&scenario, *seed), RunOptions::PLAIN).verdict == Verdict::Passed);
     assert!(passed.count() >= 57);
@@ -102,7 +102,7 @@ fn raft_passes_them_however_its_user_writes() {
 fn raft_does_not_survive_writes_that_are_confirmed_out_of_order() {
     let bug = RaftAsyncWrites::BUGS.iter().find(|bug| bug.name == "later-writes-confirmed").expect("it is planted");
     let scenario = ScenarioType::CrashDuringCommit.create_scenario().of_system::<RaftAsyncWrites>();
-    let mut world = World::<RaftAsyncWrites>::new();
+    let mut world = World::of::<RaftAsyncWrites>();
     let mut found = 0;
     for seed in 1..=20 {
         let case = scenario.random_case(RaftAsyncWrites::NAME, &[bug.name.to_string()], seed);
@@ -132,7 +132,7 @@ fn openraft_passes_all_applicable_scenarios() {
 #[test]
 fn the_known_bug_of_raft_is_found_where_the_fixed_version_passes() {
     let scenario = ScenarioType::from_name("crash_during_commit").expect("it exists").create_scenario();
-    let (mut alpha, mut fixed) = (World::<RaftAlpha>::new(), World::<Raft>::new());
+    let (mut alpha, mut fixed) = (World::of::<RaftAlpha>(), World::of::<Raft>());
     let mut found = 0;
     for seed in 1..=10 {
         if let Verdict::Violated(violation) = alpha.run(&case::<RaftAlpha>(&scenario, seed), RunOptions::PLAIN).verdict
@@ -155,7 +155,7 @@ fn hands_its_office_over<S: System>() {
     };
     case.marks = vec![Mark::ViewsStarted(3)];
     case.actions = (0..3).map(ask).collect();
-    let mut world = World::<S>::new();
+    let mut world = World::of::<S>();
     assert_eq!(world.run(&case, RunOptions::PLAIN).verdict, Verdict::Passed);
     case.actions.clear();
     assert_eq!(world.run(&case, RunOptions::PLAIN).verdict, Verdict::Vacuous(case.marks.clone()));
@@ -166,7 +166,7 @@ fn in_every_order<S: System>(bug: &str, plan: impl Fn([Target; 3]) -> Vec<(Time,
     let mut case = case::<S>(&ScenarioType::Baseline.create_scenario(), 1);
     assert_eq!(case.config.cluster.replicas, 3);
     case.marks = vec![Mark::CommittedInTrouble(5)];
-    let (mut world, mut violated) = (World::<S>::new(), false);
+    let (mut world, mut violated) = (World::of::<S>(), false);
     for order in [[0, 1, 2], [0, 2, 1], [1, 0, 2], [1, 2, 0], [2, 0, 1], [2, 1, 0]] {
         let actions = plan(order.map(|id| Target::Replica(ReplicaId(id)))).into_iter();
         case.actions = actions.map(|(at, what)| Action { when: When::At(at * MILLISECOND), what }).collect();
@@ -195,7 +195,7 @@ fn the_replica_that_founds_a_cluster_keeps_its_disk_until_then() {
     let mut case = case::<OpenRaft>(&ScenarioType::Baseline.create_scenario(), 1);
     let empty = ActionKind::Wipe { target: Target::Replica(ReplicaId(0)), down: MILLISECOND };
     case.actions = vec![Action { when: When::At(MILLISECOND), what: empty }];
-    assert_eq!(World::<OpenRaft>::new().run(&case, RunOptions::PLAIN).verdict, Verdict::Passed);
+    assert_eq!(World::of::<OpenRaft>().run(&case, RunOptions::PLAIN).verdict, Verdict::Passed);
 }
 
 #[test]
@@ -223,5 +223,5 @@ fn a_scenario_that_has_to_show_a_new_disk_applies_to_raft_and_passes() {
         [[actions]]\nwhen = { At = '700ms' }\nwhat = { Wipe = { target = { Replica = 2 }, down = '50ms' } }\n";
     let scenario = Scenario::from_toml(text).expect("a scenario").of_system::<Raft>();
     assert_eq!(scenario.not_applicable::<Raft>(), None);
-    assert_eq!(World::<Raft>::new().run(&case::<Raft>(&scenario, 1), RunOptions::PLAIN).verdict, Verdict::Passed);
+    assert_eq!(World::of::<Raft>().run(&case::<Raft>(&scenario, 1), RunOptions::PLAIN).verdict, Verdict::Passed);
 }

@@ -13,7 +13,7 @@ pub fn replay<S: System>(folder: &str, count: usize) {
     assert_eq!(files.len(), count);
     for file in files {
         let (name, kmb) = (file.display(), Kmb::read(&file).expect("a failure file"));
-        let outcome = World::<S>::new().run(&kmb.case, RunOptions::PLAIN);
+        let outcome = World::of::<S>().run(&kmb.case, RunOptions::PLAIN);
         let expected = kmb.expected.as_ref().expect("a violation");
         let is_same = matches!(&outcome.verdict, Verdict::Violated(violation) if expected.matches(violation));
         assert!(is_same, "{name}: {:?}", outcome.verdict);

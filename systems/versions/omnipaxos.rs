@@ -57,7 +57,7 @@ pub fn main() -> ExitCode {
 #[cfg(test)]
 pub fn finds(scenario: &str, runs: u64, rule: &str) -> bool {
     let scenario = scenarios::ScenarioType::from_name(scenario).expect("it exists").create_scenario();
-    let mut world = sim::World::<OmniPaxos>::new();
+    let mut world = sim::World::of::<OmniPaxos>();
     (1..=runs).any(|seed| {
         let outcome = world.run(&scenario.random_case(NAME, &[], seed), RunOptions::PLAIN);
         matches!(outcome.verdict, sim::Verdict::Violated(violation) if violation.rule == rule)

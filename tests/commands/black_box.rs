@@ -1,4 +1,4 @@
-//! The front door: the example of `vopr new --kind black-box`, and what its program says.
+//! The example of `vopr new --kind black-box`, and what its program says.
 
 use std::path::Path;
 

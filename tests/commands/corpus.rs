@@ -34,7 +34,7 @@ fn seeds(target: &FuzzTarget) -> BTreeMap<String, Vec<u8>> {
 
 /// The target as `vopr fuzz` decodes it. That depends on the faults that the system adds to its scenarios.
 fn decoder(target: &FuzzTarget) -> Target {
-    Target::find(&engine::systems::SYSTEMS[0], target.name, None).expect("a target")
+    Target::find(&engine::systems::REFERENCE, target.name, None).expect("a target")
 }
 
 /// Runs the whole corpus on the correct protocol: no input is a finding. Each scenario of a target has an input named
@@ -42,7 +42,7 @@ fn decoder(target: &FuzzTarget) -> Target {
 /// corpus.
 #[test]
 fn no_input_of_the_corpus_breaks_an_invariant_and_every_scenario_has_one() {
-    let mut engine = Engine::new(&engine::systems::SYSTEMS[0]);
+    let mut engine = Engine::new(&engine::systems::REFERENCE);
     let mut bytes = 0;
     for target in TARGETS {
         let (seeds, decoder) = (seeds(target), decoder(target));
@@ -97,7 +97,7 @@ fn the_corpus_is_a_packed_file_for_each_target_and_a_failure_file_for_each_regre
 /// fault, the input named after its file breaks the same invariant.
 #[test]
 fn the_corpus_has_inputs_for_the_fixed_faults() {
-    let mut engine = Engine::new(&engine::systems::SYSTEMS[0]);
+    let mut engine = Engine::new(&engine::systems::REFERENCE);
     let mut remembered = 0;
     for file in files(&corpus().join("regressions")) {
         let kmb = Failure::read(&file).expect("a failure file");

@@ -79,7 +79,7 @@ fn a_second_copy_of_the_properties_is_an_error() {
 fn a_list_for_another_version_of_the_system_is_an_error() {
     let here = directory();
     let entry = "[[known]]\nrule = 'durability'\nreason = 'r'\nexpires = '2099-01-01'";
-    for (version, code) in [(engine::systems::SYSTEMS[0].version, 0), ("0.2.4", 2)] {
+    for (version, code) in [(engine::systems::REFERENCE.version, 0), ("0.2.4", 2)] {
         fs::write(here.path().join("known.toml"), format!("system_version = '{version}'\n{entry}")).unwrap();
         vopr(here.path(), "run --scenario baseline --iterations 1 --known known.toml").assert().code(code);
     }

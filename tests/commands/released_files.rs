@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use engine::search::targets::{Target, scenario_file};
 use engine::stored::kmb::{Failure, Origin};
 use engine::stored::packed::Packed;
-use engine::systems::{Engine, SYSTEMS};
+use engine::systems::{Engine, REFERENCE};
 use scenarios::Release;
 use serde_json::Value;
 use sim::plan::codec::encode_action;
@@ -32,7 +32,7 @@ fn copy_of(folder: &str) -> tempfile::TempDir {
 }
 
 fn combined() -> Target {
-    Target::find(&SYSTEMS[0], "combined", None).unwrap()
+    Target::find(&REFERENCE, "combined", None).unwrap()
 }
 
 /// Inputs of `combined`, four for each scenario. Each has the name of the case that the release made of it.
@@ -113,10 +113,10 @@ fn a_corpus_of_the_first_release_is_migrated() {
 
 #[test]
 fn every_scenario_that_the_first_release_exported_passes() {
-    let (files, mut engine) = (files("bedf03e/scenarios"), Engine::without_coverage(&SYSTEMS[0]));
+    let (files, mut engine) = (files("bedf03e/scenarios"), Engine::without_coverage(&REFERENCE));
     assert_eq!(files.len(), 46);
     for file in files {
-        let scenario = SYSTEMS[0].scenario(scenario_file(&file).unwrap());
+        let scenario = REFERENCE.scenario(scenario_file(&file).unwrap());
         let verdicts =
             [1, 2, 3].map(|seed| engine.run(&scenario.random_case("vsr", &[], seed), RunOptions::PLAIN).verdict);
         let is_broken = verdicts.iter().any(|verdict| matches!(verdict, Verdict::Violated(_)));

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use engine::search::targets::Target;
 use engine::stored::packed::Packed;
-use engine::systems::SYSTEMS;
+use engine::systems::REFERENCE;
 use predicates::str::contains;
 use serde_json::{Value, json};
 use sim::plan::codec;
@@ -48,7 +48,7 @@ fn inputs_of_each_target_mean_what_they_meant() {
     assert_eq!(inputs.len(), 116);
     for (wanted, input) in &inputs {
         let target = wanted.split('.').nth(1).expect("a target");
-        let case = Target::find(&SYSTEMS[0], target, None).unwrap().case(&[], input);
+        let case = Target::find(&REFERENCE, target, None).unwrap().case(&[], input);
         assert_eq!(&format!("vsr.{target}.{}", name(case)), wanted);
     }
     let of_swarm = inputs.iter().filter(|(name, _)| name.contains(".swarm."));
@@ -63,7 +63,7 @@ fn inputs_of_each_target_mean_what_they_meant() {
 fn scenario_files_mean_what_they_meant() {
     let folder = stored("6a66c5b8/project");
     let cases = ["export.toml", "own.toml", "of-servers.toml"].map(|file| {
-        let target = Target::of_file(&SYSTEMS[0], &folder.join(file)).unwrap();
+        let target = Target::of_file(&REFERENCE, &folder.join(file)).unwrap();
         format!("{file} {}\n", name(target.case(&[], &[])))
     });
     assert_eq!(cases.concat(), fs::read_to_string(folder.join("cases.txt")).unwrap());
@@ -114,6 +114,7 @@ fn generated_files_are_read_and_an_update_knows_them_as_unedited() {
     // Under its own name, Cargo would take it for a package of this repository.
     let manifest = here.join("vopr/Cargo.toml");
     fs::rename(here.join("vopr/Cargo.toml.txt"), &manifest).unwrap();
+    vopr::for_macros::register_systems();
     let known = Known::read(SystemEntry::find("kimberlite").unwrap(), &here.join("vopr/known.toml")).unwrap();
     assert_eq!(known.entries().len(), 28);
     vopr(here, "run --iterations 1").assert().code(2).stderr(contains("`cargo run --bin vopr --`"));

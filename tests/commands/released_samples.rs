@@ -5,7 +5,7 @@ use std::path::Path;
 
 use engine::search::targets::Target;
 use engine::stored::packed::Packed;
-use engine::systems::SYSTEMS;
+use engine::systems::REFERENCE;
 use predicates::str::contains;
 use serde_json::Value;
 
@@ -51,7 +51,7 @@ fn failures_of_a_library_replay_with_their_rounds_their_failover_and_their_filte
 fn inputs_mean_what_they_meant() {
     let inputs = Packed::read(&stored("1711c503/inputs.corpus")).unwrap().inputs;
     assert_eq!(inputs.len(), 68);
-    let target = Target::find(&SYSTEMS[0], "swarm", None).unwrap();
+    let target = Target::find(&REFERENCE, "swarm", None).unwrap();
     for (wanted, input) in &inputs {
         assert_eq!(&format!("vsr.swarm.{}", name(target.case(&[], input))), wanted);
     }

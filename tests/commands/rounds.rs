@@ -1,6 +1,6 @@
 //! Plans of rounds, and quiet clients: what the world makes of them, and how their failures are stored, shrunk and told.
 
-use engine::systems::{Engine, SYSTEMS};
+use engine::systems::{Engine, REFERENCE};
 use scenarios::{Draw, Scenario};
 use sim::base::time::{MILLISECOND, SECOND};
 use sim::plan::round::{Blocked, Group, Held, Round, RoundStep};
@@ -38,7 +38,7 @@ fn case(actions: &[Action]) -> Case {
 
 /// The observations of three replicas before the heal phase, and all of them. The run has to pass.
 fn run(actions: &[Action]) -> (Vec<Seen>, Vec<Seen>) {
-    let mut engine = Engine::new(&SYSTEMS[0]);
+    let mut engine = Engine::new(&REFERENCE);
     assert_eq!(engine.run(&case(actions), RunOptions::RECORDED).verdict, Verdict::Passed);
     let all = engine.recorded();
     (all.iter().take_while(|seen| seen.what != Observation::Healed).copied().collect(), all.to_vec())
@@ -163,7 +163,7 @@ fn any_bytes_of_a_round_make_a_valid_case_that_never_changes() {
         let action = codec::decode_action(&record);
         assert_eq!((action.when, codec::decode_action(&codec::encode_action(&action))), (When::InOrder, action));
         let plan = Plan { seed: seed.wrapping_mul(0x9E37_79B9), actions: vec![action], ..Plan::default() };
-        let case = SYSTEMS[0].scenario(Scenario::swarm()).planned_case("vsr", &[], &plan);
+        let case = REFERENCE.scenario(Scenario::swarm()).planned_case("vsr", &[], &plan);
         assert_eq!(engine::cases::limits::check(&case), Ok(()));
         let json = serde_json::to_string(&case).unwrap();
         assert_eq!(serde_json::from_str::<Case>(&json).unwrap(), case);

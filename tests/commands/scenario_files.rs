@@ -1,6 +1,6 @@
 //! `vopr run --scenario-file`, `vopr fuzz --scenario-file` and `vopr scenarios --export`.
 
-use engine::systems::{Engine, SYSTEMS};
+use engine::systems::{Engine, REFERENCE};
 use predicates::prelude::*;
 use scenarios::{Scenario, ScenarioType};
 use sim::{RunOptions, Verdict};
@@ -63,7 +63,7 @@ const WITHOUT_FAULTS: [&str; 4] = ["baseline", "client_session_eviction", "scrub
 
 #[test]
 fn a_scenario_without_its_script_is_vacuous() {
-    let mut engine = Engine::new(&SYSTEMS[0]);
+    let mut engine = Engine::new(&REFERENCE);
     for kind in ScenarioType::ALL {
         let text = kind.create_scenario().to_toml();
         let text: String =

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use engine::stored::kmb::Failure;
 use engine::stored::packed::Packed;
-use engine::systems::{Engine, SYSTEMS};
+use engine::systems::{Engine, REFERENCE};
 use sim::RunOptions;
 
 use crate::support::{directory, failing, json, stdout, vopr};
@@ -120,7 +120,7 @@ fn a_bug_that_another_revision_misses_is_found_under_another_seed_and_renewed() 
     // The order of the files depends on the clock.
     let mut files: Vec<_> = failing().files.iter().map(|file| Failure::read(file).unwrap()).collect();
     files.sort_by_key(|kmb| kmb.case.seed);
-    let mut engine = Engine::without_coverage(&SYSTEMS[0]);
+    let mut engine = Engine::without_coverage(&REFERENCE);
     // As after a change of the simulator: the plan misses the bug under its own seed.
     let missing = |mut kmb: Failure| {
         let misses = (0..200).any(|seed| {

@@ -66,8 +66,8 @@ fn only_the_chosen_crates_get_edges() {
 
 #[test]
 fn quick_unit_tests_are_not_optimized_but_their_libraries_are() {
-    assert_eq!(passed("vopr-door", "-C opt-level=1 --test"), "-C opt-level=1 --test -Copt-level=0");
-    assert_eq!(passed("vopr-door", "-C opt-level=1"), "-C opt-level=1");
-    assert_eq!(passed("vopr-door", "-C opt-level=3 --test"), "-C opt-level=3 --test");
-    assert_eq!(passed("door", "-C opt-level=1 --test"), "-C opt-level=1 --test");
+    assert_eq!(passed("vopr-servers", "-C opt-level=1 --test"), "-C opt-level=1 --test -Copt-level=0");
+    assert_eq!(passed("vopr-servers", "-C opt-level=1"), "-C opt-level=1");
+    assert_eq!(passed("vopr-servers", "-C opt-level=3 --test"), "-C opt-level=3 --test");
+    assert_eq!(passed("servers", "-C opt-level=1 --test"), "-C opt-level=1 --test");
 }

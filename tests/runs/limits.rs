@@ -1,6 +1,6 @@
 //! The limits of time and memory that every command has which runs the case of a failure file.
 
-use engine::systems::{Engine, SYSTEMS};
+use engine::systems::{Engine, REFERENCE};
 use scenarios::{Draw, ScenarioType};
 use sim::base::time::MILLISECOND;
 use sim::{RunOptions, Verdict};
@@ -21,7 +21,7 @@ fn one_line(command: &mut assert_cmd::Command) -> String {
 /// of `sim/src/config/feasible.rs` one of forty runs blames it.
 #[test]
 fn no_configuration_that_is_accepted_asks_for_the_impossible() {
-    let mut engine = Engine::new(&SYSTEMS[0]);
+    let mut engine = Engine::new(&REFERENCE);
     let mut runs = 0;
     for number in 0.. {
         let mut draw = Draw::new(number, "configurations");

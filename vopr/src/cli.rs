@@ -143,11 +143,12 @@ pub fn main_of_project() -> ExitCode {
 
 /// Runs the program.
 pub fn main() -> ExitCode {
-    start(systems::default_system().name != systems::SYSTEMS[0].name)
+    start(systems::default_system().name != systems::REFERENCE.name)
 }
 
 /// `is_own`: this program contains the code of a project.
 fn start(is_own: bool) -> ExitCode {
+    crate::built_in::register();
     // By default the signal ends the process when a file reaches its size limit. With a handler the write fails instead, as
     // on a full disk.
     #[cfg(unix)]
@@ -256,7 +257,7 @@ fn version() -> String {
 /// Reads the command line. A program with a system of its own says so in its version.
 fn parse(mut command: clap::Command, line: Vec<OsString>) -> Result<Arguments, clap::Error> {
     let system = systems::default_system();
-    if system.name != systems::SYSTEMS[0].name {
+    if system.name != systems::REFERENCE.name {
         let version = format!("{}, with the system {} {}", version(), system.name, system.version);
         command = command.version(&*version.leak());
     }

@@ -54,6 +54,7 @@
 
 #[cfg(not(fuzzing))]
 mod arguments;
+mod built_in;
 #[cfg(all(not(fuzzing), any(feature = "dashboard", feature = "tui")))]
 #[cfg_attr(not(feature = "tui"), allow(dead_code, reason = "the dashboard reads the log, not the output"))]
 mod child_campaign;
@@ -67,6 +68,7 @@ mod dashboard;
 mod defaults;
 #[cfg(not(fuzzing))]
 mod divide;
+mod fuzz_target;
 #[cfg(not(fuzzing))]
 mod help;
 #[cfg(not(fuzzing))]
@@ -93,8 +95,6 @@ pub use ::engine::entry::check::{check, check_bugs, check_ignoring, check_known}
 #[doc(inline)]
 pub use ::engine::entry::fuzz_entry::Setup as FuzzSetup;
 #[doc(inline)]
-pub use ::engine::fuzz_target;
-#[doc(inline)]
 pub use ::engine::systems::{SystemEntry, add as add_systems};
 #[doc(inline)]
 pub use api::*;
@@ -106,3 +106,11 @@ pub use cli::{main, main_with};
 /// The built-in scenarios, and what a program needs to [add](scenarios::add) its own.
 #[doc(inline)]
 pub use scenarios;
+
+/// What [`fuzz_target!`] expands to.
+#[doc(hidden)]
+pub mod for_macros {
+    pub use engine::entry::fuzz_entry;
+
+    pub use crate::built_in::register as register_systems;
+}

@@ -35,6 +35,7 @@ struct Judge {
 
 impl Judge {
     fn new() -> Self {
+        vopr::for_macros::register_systems();
         let system = SystemEntry::find(&setting("SYSTEM").expect("a system")).expect("a system");
         let known = setting("KNOWN").map(|path| Known::read(system, path.as_ref()).expect("a list"));
         // `measure` takes the end of this process for a failure of the mutant that it has announced last.

@@ -84,10 +84,10 @@ mod tests {
     use sim::RunOptions;
 
     use super::*;
-    use crate::systems::{Engine, SYSTEMS};
+    use crate::systems::{Engine, REFERENCE};
 
     fn first_cause(kind: ScenarioType, bug: &str) -> Cause {
-        let (scenario, mut engine) = (kind.create_scenario(), Engine::without_coverage(&SYSTEMS[0]));
+        let (scenario, mut engine) = (kind.create_scenario(), Engine::without_coverage(&REFERENCE));
         let run =
             |seed| Cause::of(&engine.run(&scenario.random_case("vsr", &[bug.to_string()], seed), RunOptions::PLAIN));
         (0..200).find_map(run).expect("the bug is found")

@@ -109,7 +109,7 @@ mod tests {
     use sim::RunOptions;
 
     use super::*;
-    use crate::systems::{Engine, SYSTEMS};
+    use crate::systems::{Engine, REFERENCE};
 
     #[test]
     fn an_old_name_covers_itself_and_each_of_its_successors() {
@@ -125,7 +125,7 @@ mod tests {
         let scenario = Scenario::find("byzantine_inflated_commit").unwrap();
         let mut case = scenario.random_case("vsr", &["dvc-inflated-commit".to_string()], 1);
         case.checks.ignore(["liveness: old".to_string()]);
-        let mut engine = Engine::without_coverage(&SYSTEMS[0]);
+        let mut engine = Engine::without_coverage(&REFERENCE);
         let mut run = |renamed| run_with(renamed, &case, |case| engine.run(case, RunOptions::PLAIN));
         let (plain, renamed) = (run(&[]), run(&[("liveness: old", &[TODAY])]));
         assert!(plain.ignored.is_empty() && plain.verdict != renamed.verdict, "{plain:?}");
@@ -143,7 +143,7 @@ mod tests {
     #[test]
     fn the_revision_changes_with_the_traces() {
         const DIGESTS: [u64; REVISION as usize] = [0x95f1_1f84_2a2d_eabf; 7];
-        let mut engine = Engine::without_coverage(&SYSTEMS[0]);
+        let mut engine = Engine::without_coverage(&REFERENCE);
         let built_in = Scenario::all().filter(|scenario| scenario.kind.is_some());
         let digests =
             built_in.map(|scenario| engine.run(&scenario.random_case("vsr", &[], 1), RunOptions::PLAIN).digest);

@@ -327,7 +327,7 @@ mod tests {
 
     #[test]
     fn a_case_converts_to_an_input_or_to_the_reason_why_not() {
-        let system = &crate::systems::SYSTEMS[0];
+        let system = &crate::systems::REFERENCE;
         let target = Target::find(system, "crash_recovery", None).unwrap();
         let kmb = |case: Case| Failure::new(case, "1", Origin::Run { seed: 1, scenario: "x".into() }, None);
         let action = codec::decode_action(&[7; 16]);

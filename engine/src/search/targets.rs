@@ -16,7 +16,7 @@ use crate::cases::limits;
 use crate::execute::executor::Job;
 use crate::search::formats;
 use crate::stored::kmb::Origin;
-use crate::systems::{SYSTEMS, SystemEntry, described};
+use crate::systems::{REFERENCE, SystemEntry, described};
 
 /// The scenario with this name.
 pub fn scenario(name: &str) -> Result<Scenario, Error> {
@@ -52,7 +52,7 @@ pub fn scenario_of(text: &str, path: &Path) -> Result<Scenario, Error> {
     })?;
     scenario.file = Some(ScenarioFile { path: path.to_path_buf(), text: text.to_string() });
     for seed in 0..SEEDS_TRIED {
-        let case = scenario.random_case(SYSTEMS[0].name, &[], seed);
+        let case = scenario.random_case(REFERENCE.name, &[], seed);
         limits::check_stored(&case).map_err(|message| Error::usage(format!("{}: {message}", path.display())))?;
     }
     Ok(scenario)
@@ -81,7 +81,7 @@ pub fn with_nearest(message: &str) -> String {
 
 /// The scenarios with these names (`all` selects all of them) or of this phase.
 pub fn scenarios(names: &[String], phase: Option<u8>) -> Result<Vec<Scenario>, Error> {
-    scenarios_of(&SYSTEMS[0], names, phase)
+    scenarios_of(&REFERENCE, names, phase)
 }
 
 /// The same for a system. Phase 11 is among `all` for BFT consensus only. For a system that a file describes, `all` is `baseline` and the neutral
@@ -242,7 +242,7 @@ impl Target {
     /// If it is not known what the release made of inputs for this system or scenario.
     pub fn case_of(&self, release: Release, bugs: &[String], input: &[u8]) -> Result<Case, Error> {
         let (name, system) = (release.name(), self.system.name);
-        if release == Release::First && system != SYSTEMS[0].name {
+        if release == Release::First && system != REFERENCE.name {
             return Err(Error::usage(format!(
                 "inputs of {name} are known for vsr only; for {system}, write failure files with `corpus export` of that release"
             )));

@@ -124,12 +124,12 @@ pub(super) fn check_reason(rule: &str, reason: &str, expires: Option<Datetime>, 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::systems::SYSTEMS;
+    use crate::systems::REFERENCE;
 
     const TODAY: Date = Date { year: 2027, month: 3, day: 1 };
 
     fn read(text: &str) -> Result<Vec<String>, String> {
-        parse(&SYSTEMS[0], text, TODAY, "ignored.toml")
+        parse(&REFERENCE, text, TODAY, "ignored.toml")
     }
 
     #[test]

@@ -380,12 +380,12 @@ pub fn append(file: &mut String, entry: &Entry, expires: Option<Day>) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::systems::SYSTEMS;
+    use crate::systems::REFERENCE;
 
     const TODAY: Date = Date { year: 2027, month: 3, day: 1 };
 
     fn read(text: &str) -> Result<Known, String> {
-        Known::parse_on(&SYSTEMS[0], text, TODAY, &|_, _| ())
+        Known::parse_on(&REFERENCE, text, TODAY, &|_, _| ())
     }
 
     fn table(cause: &Cause, reason: &str, expires: Option<Day>) -> String {

@@ -248,10 +248,10 @@ fn strip<'a>(text: &'a str, tail: &str) -> Option<&'a str> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::systems::SYSTEMS;
+    use crate::systems::REFERENCE;
 
     fn stored(text: &str) -> String {
-        Named::parse(&SYSTEMS[0], text).map_or_else(|error| error, |named| named.to_string())
+        Named::parse(&REFERENCE, text).map_or_else(|error| error, |named| named.to_string())
     }
 
     #[test]
@@ -308,7 +308,7 @@ mod tests {
         assert!(stored("64d581cdbf06 livenes: a").starts_with("there is no invariant `livenes`; did you mean"));
         assert!(stored("not liveness").starts_with("there is no invariant") && stored("").contains("no invariant"));
         assert!(stored("liveness: ").contains("names no rule"));
-        let why = |text| Named::parse(&SYSTEMS[0], text).unwrap().never_met(&SYSTEMS[0]);
+        let why = |text| Named::parse(&REFERENCE, text).unwrap().never_met(&REFERENCE);
         assert!(why("durability: lost, on Prepare when normal").unwrap().ends_with("`Prepare while normal`?"));
         assert!(why("availability, on a start").unwrap().contains("have no step"));
         assert_eq!([why("liveness, on a heal phase"), why("no_panic: panicked at a.rs: a, on b")], [None, None]);

@@ -93,9 +93,24 @@ impl SystemEntry {
         }
     }
 
-    /// A system whose crate makes its worlds, so that the simulator is compiled there, and not here.
-    const fn built_in<S: System>(create: fn() -> Box<dyn Runner>) -> Self {
+    /// A system whose crate makes its worlds, so that its generic code is compiled there, at that crate's level.
+    #[doc(hidden)]
+    pub const fn built_in<S: System>(create: fn() -> Box<dyn Runner>) -> Self {
         SystemEntry { create, ..SystemEntry::plain::<S>() }
+    }
+
+    /// The same system, which runs only where `supported` says so.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn only_if(self, supported: fn() -> Result<(), &'static str>) -> Self {
+        SystemEntry { supported, ..self }
+    }
+
+    /// A variant of the system, with its own name and local rules.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn variant(self, name: &'static str, local_rules: &'static [&'static str]) -> Self {
+        SystemEntry { name, local_rules, ..self }
     }
 
     /// The scenario as it is for this system, see [`Scenario::of_system`].
@@ -210,7 +225,8 @@ impl SystemEntry {
     }
 
     /// Fails if a local rule names an unknown invariant or is misspelt. Such a rule would never be checked.
-    pub(crate) fn check_local_rules(&self) -> Result<(), Error> {
+    #[doc(hidden)]
+    pub fn check_local_rules(&self) -> Result<(), Error> {
         for rule in self.local_rules {
             let name = rule.split_once(": ").map_or(*rule, |(invariant, _)| invariant);
             if !self.invariants().any(|known| known == stored_name(name)) {
@@ -268,69 +284,23 @@ impl SystemEntry {
     }
 }
 
-/// The systems that are built in. All but the first are behind Cargo features (docs/reference/systems.md).
-pub const SYSTEMS: &[SystemEntry] = &[
-    SystemEntry::built_in::<vsr::Vsr>(vsr::world),
-    #[cfg(feature = "kimberlite")]
-    SystemEntry {
-        supported: kimberlite::supported,
-        ..SystemEntry::built_in::<kimberlite::Kimberlite>(kimberlite::world)
-    },
-    #[cfg(feature = "kimberlite")]
-    SystemEntry {
-        supported: kimberlite::supported,
-        ..SystemEntry::built_in::<vsr::Vsr<kimberlite::KimberliteParts>>(kimberlite::parts_world)
-    },
-    #[cfg(feature = "kimberlite")]
-    SystemEntry {
-        name: "kimberlite+kernel",
-        local_rules: kimberlite::LOCAL_TO_KERNEL,
-        supported: kimberlite::supported,
-        ..SystemEntry::built_in::<kimberlite::Kimberlite>(kimberlite::kernel_world)
-    },
-    #[cfg(feature = "primary-backup")]
-    SystemEntry::built_in::<primary_backup::PrimaryBackup>(primary_backup::world),
-    #[cfg(feature = "textbook-raft")]
-    SystemEntry::built_in::<textbook_raft::TextbookRaft>(textbook_raft::world),
-    #[cfg(feature = "raft")]
-    SystemEntry::built_in::<raft_system::Raft>(raft_system::worlds::raft),
-    #[cfg(feature = "raft")]
-    SystemEntry::built_in::<raft_system::RaftOptions>(raft_system::worlds::options),
-    #[cfg(feature = "raft")]
-    SystemEntry::built_in::<raft_system::RaftTwoWrites>(raft_system::worlds::two_writes),
-    #[cfg(feature = "raft")]
-    SystemEntry::built_in::<raft_system::RaftAsyncWrites>(raft_system::worlds::async_writes),
-    #[cfg(feature = "raft")]
-    SystemEntry::built_in::<raft_system::RaftUpgrade>(raft_system::worlds::upgrade),
-    #[cfg(feature = "raft")]
-    SystemEntry::built_in::<raft_system::RaftAlpha>(raft_system::worlds::alpha),
-    #[cfg(feature = "omnipaxos")]
-    SystemEntry::built_in::<omnipaxos_system::OmniPaxos>(omnipaxos_system::world),
-    #[cfg(feature = "omnipaxos")]
-    SystemEntry::built_in::<omnipaxos_system::OmniPaxosStrict>(omnipaxos_system::strict_world),
-    #[cfg(feature = "c-library")]
-    SystemEntry {
-        supported: || <c_host::Library as c_host::Code>::functions().map(|_| ()),
-        ..SystemEntry::built_in::<c_host::Replica<c_host::Library>>(c_host::library_world)
-    },
-    #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
-    SystemEntry {
-        read: Some(door::describe),
-        ..SystemEntry::built_in::<door::Servers>(|| unreachable!("the file of the system makes its worlds"))
-    },
-    #[cfg(feature = "c-raft")]
-    SystemEntry::built_in::<c_host::Replica<c_host::Raft>>(c_host::raft_world),
-    #[cfg(feature = "openraft")]
-    SystemEntry::built_in::<openraft_system::OpenRaft>(openraft_system::world),
-    #[cfg(feature = "raftbare")]
-    SystemEntry::built_in::<raftbare_system::Raftbare>(raftbare_system::world),
-    #[cfg(feature = "noraft")]
-    SystemEntry::built_in::<noraft_system::Noraft>(noraft_system::world),
-    #[cfg(feature = "malachite")]
-    SystemEntry::built_in::<malachite_system::Malachite>(malachite_system::world),
-    #[cfg(feature = "malachite")]
-    SystemEntry::built_in::<malachite_system::EarlierMalachite>(malachite_system::earlier_world),
-];
+/// The reference protocol, which every build has.
+pub static REFERENCE: SystemEntry = SystemEntry::built_in::<vsr::Vsr>(vsr::world);
+
+/// The system of a cluster file.
+#[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
+pub const SERVERS: SystemEntry = SystemEntry {
+    read: Some(servers::describe),
+    ..SystemEntry::built_in::<servers::Servers>(|| unreachable!("the file of the system makes its worlds"))
+};
+
+/// The other systems that are built in. `vopr` lists them, so that an edit of one does not rebuild this crate.
+static BUILT_IN: OnceLock<&'static [SystemEntry]> = OnceLock::new();
+
+/// Makes the systems that are built in known. Only the first call counts.
+pub fn set_built_in(systems: &'static [SystemEntry]) {
+    BUILT_IN.get_or_init(|| systems);
+}
 
 /// The Cargo features that add systems. The names of a feature's systems begin with its own, so one that begins with another
 /// one's name comes first.
@@ -351,7 +321,7 @@ const FEATURES: [&str; 11] = [
 /// The system that a command is about if none is named: the first one of a program that has its own, or else the first one
 /// that is built in.
 pub fn default_system() -> &'static SystemEntry {
-    ADDED.get().and_then(|added| added.first()).unwrap_or(&SYSTEMS[0])
+    ADDED.get().and_then(|added| added.first()).unwrap_or(&REFERENCE)
 }
 
 /// The option that names a system other than the default, with a space before it.
@@ -378,7 +348,8 @@ pub fn add(systems: &'static [SystemEntry]) {
 
 /// The built-in systems and the added ones.
 pub fn systems() -> impl Iterator<Item = &'static SystemEntry> {
-    OF_THREAD.get().into_iter().chain(SYSTEMS).chain(ADDED.get().copied().unwrap_or_default())
+    let [built_in, added] = [&BUILT_IN, &ADDED].map(|list| list.get().copied().unwrap_or_default());
+    OF_THREAD.get().into_iter().chain([&REFERENCE]).chain(built_in).chain(added)
 }
 
 thread_local!(static OF_THREAD: Cell<Option<&'static SystemEntry>> = const { Cell::new(None) });
@@ -399,14 +370,13 @@ fn names_crate(name: &str, krate: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::{SYSTEMS, SystemEntry, names_crate};
+    use super::{SystemEntry, names_crate};
     use crate::stored::known::Known;
 
     #[test]
     fn a_local_rule_of_an_unknown_invariant_is_an_error() {
         let with = |local_rules| SystemEntry { local_rules, ..SystemEntry::built_in::<vsr::Vsr>(vsr::world) };
         assert!(with(&["view_monotonic", "view_monotonic: a view was left for itself"]).check_local_rules().is_ok());
-        assert!(SYSTEMS.iter().all(|system| system.check_local_rules().is_ok()));
         let misspelt = with(&["view_monotonik: a view was left for itself"]);
         let error = Known::parse(&misspelt, "", "known.toml").unwrap_err().to_string();
         assert!(error.contains("LOCAL_RULES of vsr: there is no invariant `view_monotonik`"), "{error}");

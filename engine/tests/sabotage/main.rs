@@ -74,8 +74,8 @@ fn case(seed: u64, restart: Time) -> Case {
     Case { config, actions, marks: Vec::new(), ..baseline }
 }
 
-fn world<S: System>() -> World<S> {
-    let mut world = World::new();
+fn world<S: System>() -> World {
+    let mut world = World::of::<S>();
     world.leave_out_coverage();
     world
 }

@@ -12,6 +12,7 @@ mod compiled_in;
 pub static mut __afl_ijon_enabled: u32 = 1;
 
 fn main() {
+    vopr::for_macros::register_systems();
     let target = std::env::args().nth(1).unwrap_or_default();
     engine::entry::fuzz_entry::start(&target, compiled_in::setup());
     // `false` installs no hook that aborts at every panic. Panics of replicas are caught, and become findings with a

@@ -65,7 +65,7 @@ fn broken<S: System>(what: ActionKind) -> Option<&'static str> {
     let mut case = baseline.of_system::<S>().random_case(S::NAME, &[], 1);
     (case.config.network.loss, case.config.heal_at) = (0, SECOND);
     case.actions = vec![Action { when: When::At(MILLISECOND), what }];
-    let mut world = World::<S>::new();
+    let mut world = World::of::<S>();
     match world.run(&case, RunOptions::PLAIN).verdict {
         Verdict::Violated(violation) => Some(violation.invariant),
         _ if let Some(cut_off) = world.trace().cut_off() => Some(cut_off.kind.name()),

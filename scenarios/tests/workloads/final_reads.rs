@@ -80,7 +80,7 @@ fn broken(defect: Option<(ReplicaId, Defect)>) -> Option<&'static str> {
     let baseline = Scenario::all().find(|scenario| scenario.name == "baseline").unwrap();
     let mut case = baseline.of_system::<Node>().random_case(Node::NAME, &[], 1);
     (case.config.network.loss, case.config.heal_at, case.actions) = (0, SECOND, Vec::new());
-    match World::<Node>::new().run(&case, RunOptions::PLAIN).verdict {
+    match World::of::<Node>().run(&case, RunOptions::PLAIN).verdict {
         Verdict::Violated(violation) => Some(violation.invariant),
         Verdict::Vacuous(marks) => panic!("the run shows nothing: {marks:?}"),
         Verdict::Passed => None,

@@ -19,7 +19,7 @@ fn runs<S: System>(bugs: &[&str]) -> impl Iterator<Item = (Case, Verdict)> {
     let all = Scenario::all().map(Scenario::of_system::<S>);
     let scenarios: Vec<_> = all.filter(|scenario| scenario.not_applicable::<S>().is_none()).collect();
     assert!(scenarios.len() >= 15, "only {} scenarios apply", scenarios.len());
-    let mut world = World::<S>::new();
+    let mut world = World::of::<S>();
     world.leave_out_coverage();
     (0..RUNS).map(move |run| {
         let case = scenarios[run % scenarios.len()].random_case(S::NAME, &bugs, run as u64);
@@ -169,7 +169,7 @@ fn a_run_whose_check_saw_nothing_is_no_pass() {
 #[test]
 fn a_run_with_a_workload_repeats() {
     choose("list-append", Mode::Exact);
-    let (mut one, mut other) = (World::<Central>::new(), World::<Central>::new());
+    let (mut one, mut other) = (World::of::<Central>(), World::of::<Central>());
     for (case, _) in runs::<Central>(&[]).take(40) {
         assert_eq!(
             one.run(&case, RunOptions::PLAIN).digest,

@@ -1,7 +1,7 @@
 //! Two functions that glibc's dynamic linker adds to each program of a node, because the simulated `/etc/ld.so.preload` names
 //! this library. A program runs without them, too.
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
-// As vopr-door builds it. Cargo's profiles unwind, which needs the standard library.
+// As vopr-servers builds it. Cargo's profiles unwind, which needs the standard library.
 #![cfg_attr(panic = "abort", no_std)]
 #![allow(unsafe_code)]
 

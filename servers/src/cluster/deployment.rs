@@ -13,8 +13,10 @@ use sim::config::symptoms::Symptoms;
 use sim::history::Clients;
 use sim::invariants::check_filter::CheckFilter;
 use sim::protocol::observation::{Fault, SkipReason};
-use sim::world::deployment::{Deployment, Period};
-use sim::world::recovery::world_of_servers;
+use sim::recovery::phase::RunPhase;
+use sim::recovery::service::Service;
+use sim::world::deployment::Deployment;
+
 use sim::{ActionKind, Case, Config, Property, ReplicaId, ReplicaSet, Request, System, Target, Time, World};
 
 use super::backups::Backups;
@@ -27,6 +29,7 @@ use super::node::{Event, Node};
 use super::operator::{Operator, Step};
 use super::ready::{Machines, Originals, Ready};
 use super::recovery::state::{Recovery, Shape};
+use super::replica::Servers;
 use super::services::Services;
 use super::setup::Setup;
 use super::shared::Shared;
@@ -176,8 +179,8 @@ impl Site {
         }
     }
 
-    pub fn world<S: System>(self: &Rc<Self>) -> World<S> {
-        world_of_servers(self.clone())
+    pub fn world(self: &Rc<Self>) -> World {
+        World::of_deployment::<Servers>(self.clone())
     }
 
     pub fn recovery(&self) -> RefMut<'_, Recovery> {
@@ -392,14 +395,26 @@ impl Deployment for Site {
         Ok(Some(fault))
     }
 
-    fn enter(&self, period: Period) {
+    fn enter(&self, phase: RunPhase) {
         let run = &mut *self.run();
         // A client that fails at the field `size` must not keep the cluster from serving again.
         run.value_bytes = 0;
-        if period == Period::Healed {
+        if phase.is_recovery() {
             run.lasting.silencing = ReplicaSet::default();
             run.operator.heal((self.cluster, run.nodes), run.leader.node());
         }
+    }
+
+    fn time_to_recover(&self) -> (Time, bool) {
+        (self.recovery().setting.recovery, self.cluster.keys.recovery.is_some())
+    }
+
+    fn damaged(&self) -> ReplicaSet {
+        self.run().damage.damaged
+    }
+
+    fn each_service(&self, visit: &mut dyn FnMut(&mut dyn Service)) {
+        self.visit_services(visit);
     }
 
     fn is_busy(&self) -> bool {

@@ -2,7 +2,7 @@
 
 use sim::base::time::{MILLISECOND, SECOND};
 use sim::recovery::phase::RunPhase;
-use sim::recovery::service::{Missing, Moment, Recovering, Service, Shortfall};
+use sim::recovery::service::{Missing, Moment, Service, Shortfall};
 use sim::world::recovery::{moment, time_left};
 use sim::world::traffic::timing;
 use sim::{ReplicaId, ReplicaSet, Time};
@@ -55,16 +55,9 @@ impl Site {
     }
 }
 
-impl Recovering for Site {
-    fn time_to_recover(&self) -> (Time, bool) {
-        (self.recovery().setting.recovery, self.cluster.keys.recovery.is_some())
-    }
-
-    fn damaged(&self) -> ReplicaSet {
-        self.run().damage.damaged
-    }
-
-    fn each_service(&self, visit: &mut dyn FnMut(&mut dyn Service)) {
+impl Site {
+    /// See [`Deployment::each_service`](sim::world::deployment::Deployment::each_service).
+    pub(super) fn visit_services(&self, visit: &mut dyn FnMut(&mut dyn Service)) {
         let (run, recovery) = (&mut *self.run(), &mut *self.recovery());
         if recovery.relies_on_checks {
             visit(&mut recovery.checks);

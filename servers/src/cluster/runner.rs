@@ -19,7 +19,7 @@ use super::{hang, trial};
 use crate::process::Pinned;
 
 pub(super) struct ClusterRunner {
-    world: World<Servers>,
+    world: World,
     site: Rc<Site>,
     properties: Vec<Met>,
     /// Is told why a run could not go on.

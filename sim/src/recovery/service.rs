@@ -89,15 +89,3 @@ pub trait Service {
     /// The run has granted more time for this reason.
     fn got_time(&mut self, _reason: Reason) {}
 }
-
-/// What the world needs from a cluster of servers to judge its recovery.
-pub trait Recovering {
-    /// The time for a recovery, and whether the user has stated it.
-    fn time_to_recover(&self) -> (Time, bool);
-
-    /// The nodes whose files are damaged.
-    fn damaged(&self) -> ReplicaSet;
-
-    /// Calls the function for the user's own clients, and last for the nodes.
-    fn each_service(&self, visit: &mut dyn FnMut(&mut dyn Service));
-}

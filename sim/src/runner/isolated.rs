@@ -62,7 +62,7 @@ impl<S: System, I: Isolation> Runner for Isolated<S, I> {
         let (goal, pause, printed) = (self.goal.clone(), self.pause, self.printed);
         (outcome, (self.reached, self.moments), self.trace, self.outcomes, self.checks, self.properties) =
             I::run(case.seed, || {
-                let mut world = World::<S>::new();
+                let mut world = World::of::<S>();
                 if let Some(set_clocks) = I::SET_CLOCKS {
                     world.share_clocks(set_clocks);
                 }

@@ -1,4 +1,4 @@
-//! Worlds of all systems behind one type, so that what runs cases is compiled once, and the simulator once for each system.
+//! What runs cases: a world, or something around one, such as a thread of its own for each run.
 
 mod isolated;
 
@@ -47,7 +47,7 @@ pub trait Runner {
     fn properties(&self) -> &[Met];
 }
 
-impl<S: System> Runner for World<S> {
+impl Runner for World {
     fn run(&mut self, case: &Case, options: RunOptions) -> Outcome {
         World::run(self, case, options)
     }
@@ -89,7 +89,7 @@ impl<S: System> Runner for World<S> {
     }
 }
 
-/// A world of this system. The simulator is compiled for the system in the crate from which this is called.
+/// A world of this system.
 pub fn runner<S: System>() -> Box<dyn Runner> {
-    Box::new(World::<S>::new())
+    Box::new(World::of::<S>())
 }

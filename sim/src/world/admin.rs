@@ -10,7 +10,7 @@ use crate::world::core::Core;
 use crate::world::event::Event;
 use crate::world::system::{AdminCommand, System};
 
-impl<S: System> Core<S> {
+impl Core {
     /// The administrator starts to ask for `members`.
     pub(crate) fn reconfigure(&mut self, members: ReplicaSet) {
         self.observe(Who::World, Observation::ReconfigurationAsked { members });

@@ -50,7 +50,7 @@ pub fn visit<S: System>(env: &mut Env<'_, S>, site: Site, role: Label) {
     }
 }
 
-impl<S: System> Core<S> {
+impl Core {
     /// This replica has ended a step.
     #[inline]
     pub(super) fn visit_step(&mut self, id: ReplicaId) {

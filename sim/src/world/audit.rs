@@ -8,9 +8,10 @@ use crate::invariants::process::message_authentication;
 use crate::protocol::observation::Status;
 use crate::world::World;
 use crate::world::core::Core;
+use crate::world::erased::Message;
 use crate::world::system::System;
 
-impl<S: System> World<S> {
+impl World {
     /// Delivers a message that the replica may have to refuse, since its size is near the limit or beyond it, or its signature
     /// is wrong. Checks whether the replica takes in what it may and nothing else. A replica that does nothing has ignored the
     /// message.
@@ -19,13 +20,13 @@ impl<S: System> World<S> {
         &mut self,
         from: ReplicaId,
         to: ReplicaId,
-        message: S::Message,
+        message: Message,
         wrong_signature: bool,
     ) {
         // An action that this event sets off makes one observation, which is not the replica's.
-        let observed = |core: &Core<S>| core.trace.len() - u64::from(core.actions_done + core.actions_skipped);
+        let observed = |core: &Core| core.trace.len() - u64::from(core.actions_done + core.actions_skipped);
         let before = observed(&self.core);
-        self.call(to, Handling::Message(S::kind(&message)), |replica, env| replica.deliver(env, from, message));
+        self.call(to, Handling::Message(message.kind()), |replica, core, id| replica.deliver(core, id, from, message));
         let observations = observed(&self.core) - before;
         let Core { now, event, checkers, liars, message_bytes, .. } = &self.core;
         // A replica that crashed in the middle may not have come to the refusal.
@@ -33,8 +34,8 @@ impl<S: System> World<S> {
             return;
         }
         let forged = wrong_signature.then(|| checkers.with_wrong_signature(to, *now, *event, observations)).flatten();
-        let large = *message_bytes > S::MESSAGE_BYTES_MAX / 2;
-        let handled = || checkers.handled(to, *now, *event, *message_bytes, S::MESSAGE_BYTES_MAX);
+        let large = *message_bytes > self.core.system.message_bytes_max / 2;
+        let handled = || checkers.handled(to, *now, *event, *message_bytes, self.core.system.message_bytes_max);
         if let Some(violation) = forged.or_else(|| large.then(handled).flatten()) {
             self.core.broken(*violation);
         }
@@ -42,9 +43,9 @@ impl<S: System> World<S> {
 
     /// Delivers a message whose proof a liar has spoiled ([`System::SPOILED_PROOFS`]).
     #[cold]
-    pub(super) fn deliver_unproven(&mut self, from: ReplicaId, to: ReplicaId, message: S::Message) {
+    pub(super) fn deliver_unproven(&mut self, from: ReplicaId, to: ReplicaId, message: Message) {
         let before = message_authentication::Proven::by(&self.core.cluster_view.replicas[to.index()]);
-        self.call(to, Handling::Message(S::kind(&message)), |replica, env| replica.deliver(env, from, message));
+        self.call(to, Handling::Message(message.kind()), |replica, core, id| replica.deliver(core, id, from, message));
         let Core { now, event, cluster_view, .. } = &self.core;
         if let Some(violation) = before.after_spoiled_proof(to, &cluster_view.replicas[to.index()], *now, *event) {
             self.core.broken(*violation);

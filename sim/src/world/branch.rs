@@ -31,6 +31,7 @@ use crate::world::World;
 use crate::world::case::{Case, Outcome, RunOptions};
 use crate::world::core::Core;
 use crate::world::deployment::Deployment;
+use crate::world::erased::{Durable, Replica};
 use crate::world::event::Event;
 use crate::world::inject::replays;
 use crate::world::system::System;
@@ -61,7 +62,7 @@ pub enum Onward {
     Reseeded(u64),
 }
 
-impl<S: System> Core<S> {
+impl Core {
     /// Applies the changes of the branch from now on.
     #[cold]
     pub(crate) fn branch(&mut self, onward: Onward) {
@@ -83,40 +84,40 @@ impl<S: System> Core<S> {
 }
 
 /// The state of a run when a branch of its plan began, or before the event of a [`Branch`].
-struct Snapshot<S: System> {
+struct Snapshot {
     case: Rc<Case>,
     /// The number of actions before the branch of the plan; `None` for a [`Branch`].
     actions: Option<usize>,
     /// Its size, by `Core::bytes`.
     bytes: usize,
-    core: Box<Core<S>>,
-    replicas: Vec<Option<S>>,
-    left: Vec<Option<S::Durable>>,
-    twins: Vec<Twin<S>>,
+    core: Box<Core>,
+    replicas: Vec<Option<Box<dyn Replica>>>,
+    left: Vec<Option<Durable>>,
+    twins: Vec<Twin>,
     deployment: Option<Box<dyn Any>>,
 }
 
 /// The snapshots of a world.
-pub(crate) struct Snapshots<S: System> {
+pub(crate) struct Snapshots {
     /// How many are kept; with 0, none is made.
     most: usize,
     /// The bound on the sum of their sizes.
     bytes_max: usize,
     /// The oldest use comes first.
-    kept: Vec<Snapshot<S>>,
+    kept: Vec<Snapshot>,
     /// The case that is running, while its run is to leave a snapshot, and whether that is for a [`Branch`].
     case: Option<(Rc<Case>, bool)>,
     /// How many events of its run were taken from one of them.
     resumed: u64,
 }
 
-impl<S: System> Snapshots<S> {
+impl Snapshots {
     pub(crate) fn none() -> Self {
         Snapshots { most: 0, bytes_max: 0, kept: Vec::new(), case: None, resumed: 0 }
     }
 
     /// Removes the oldest ones until one more of this size fits. Returns one of them whose memory can be used again.
-    fn make_room(&mut self, bytes: usize) -> Option<Snapshot<S>> {
+    fn make_room(&mut self, bytes: usize) -> Option<Snapshot> {
         let mut removed = None;
         while self.kept.len() >= self.most
             || bytes + self.kept.iter().map(|kept| kept.bytes).sum::<usize>() > self.bytes_max
@@ -128,7 +129,7 @@ impl<S: System> Snapshots<S> {
     }
 }
 
-impl<S: System> Snapshot<S> {
+impl Snapshot {
     /// Whether the run of a case is the same up to the snapshot.
     fn fits(&self, case: &Case, options: RunOptions) -> bool {
         if (RunOptions { branch: options.branch, ..self.core.run_options }) != options {
@@ -150,7 +151,7 @@ impl<S: System> Snapshot<S> {
     }
 }
 
-impl<S: System> World<S> {
+impl World {
     /// From now on, keeps the state of up to `most` recent runs at the last branch of their plans, as far as these fit into an
     /// estimated `bytes_max` of memory.
     pub fn keep_snapshots(&mut self, most: usize, bytes_max: usize) {
@@ -167,9 +168,8 @@ impl<S: System> World<S> {
         if self.snapshots.resumed == 0 || !outcome.digest.is_multiple_of(16) {
             return true;
         }
-        let mut world = World::<S>::new();
+        let mut world = World::new(self.core.system);
         world.core.deployment.clone_from(&self.core.deployment);
-        world.core.servers.clone_from(&self.core.servers);
         world.run(case, options) == *outcome
     }
 
@@ -187,8 +187,8 @@ impl<S: System> World<S> {
         let latest = fitting.max_by_key(|(_, snapshot)| (snapshot.actions, snapshot.core.event));
         let Some((index, _)) = latest else { return false };
         let snapshot = kept.remove(index);
-        if !(copy(&snapshot.replicas, &mut self.replicas, S::copy)
-            && copy(&snapshot.left, &mut self.left, S::copy_durable))
+        if !(copy(&snapshot.replicas, &mut self.replicas, |it| it.copy())
+            && copy(&snapshot.left, &mut self.left, self.core.system.copy_durable))
         {
             return false;
         }
@@ -244,7 +244,7 @@ impl<S: System> World<S> {
     // A new core takes 20 KiB of the stack, which the function that handles every event must not reserve.
     #[inline(never)]
     fn keep(&mut self, case: Rc<Case>, actions: Option<usize>) {
-        let bytes = self.core.bytes() + self.replicas.iter().flatten().map(S::bytes_outside).sum::<usize>();
+        let bytes = self.core.bytes() + self.replicas.iter().flatten().map(|it| it.bytes_outside()).sum::<usize>();
         let deployment = self.core.deployment().and_then(Deployment::save);
         let lacks_deployment = self.core.deployment().is_some() && deployment.is_none();
         if self.core.violation.is_some() || lacks_deployment || bytes > self.snapshots.bytes_max {
@@ -255,11 +255,11 @@ impl<S: System> World<S> {
         let oldest = self.snapshots.make_room(bytes);
         let (core, mut replicas, mut left) =
             oldest.map(|oldest| (Some(oldest.core), oldest.replicas, oldest.left)).unwrap_or_default();
-        if copy(&self.replicas, &mut replicas, S::copy)
-            && copy(&self.left, &mut left, S::copy_durable)
+        if copy(&self.replicas, &mut replicas, |it| it.copy())
+            && copy(&self.left, &mut left, self.core.system.copy_durable)
             && let Some(twins) = Twin::copies(&self.twins)
         {
-            let mut core = core.unwrap_or_else(|| Box::new(Core::new()));
+            let mut core = core.unwrap_or_else(|| Box::new(Core::new(self.core.system)));
             Core::clone_from(&mut core, &self.core);
             for (node, copy) in self.core.nodes.iter_mut().zip(&mut core.nodes) {
                 node.device.disk.take_unused(&mut copy.device.disk);

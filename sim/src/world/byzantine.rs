@@ -10,6 +10,7 @@ use crate::protocol::lie::LieClass;
 use crate::protocol::observation::{MessageKind, Observation, SkipReason, Who};
 use crate::protocol::profile::Feature;
 use crate::world::core::Core;
+use crate::world::erased::Message;
 use crate::world::system::System;
 
 /// What derived lies have done to a message.
@@ -20,7 +21,7 @@ pub(super) struct Falsified {
     pub late: Time,
 }
 
-impl<S: System> Core<S> {
+impl Core {
     /// Carries out `Lie`, `Falsify` or `Amnesia`, as far as it needs no replica.
     pub(super) fn instruct_liars(&mut self, what: ActionKind) -> Result<(), (Who, SkipReason)> {
         let all = ReplicaSet::first(self.replicas());
@@ -43,10 +44,10 @@ impl<S: System> Core<S> {
         from: ReplicaId,
         to: ReplicaId,
         kind: MessageKind,
-        message: &mut S::Message,
+        message: &mut Message,
     ) -> Falsified {
         let mut falsified = Falsified::default();
-        let (Some(how), Some(liar)) = (&S::DERIVED_LIES, self.lies.liar(from)) else { return falsified };
+        let (Some(how), Some(liar)) = (&self.system.derived_lies, self.lies.liar(from)) else { return falsified };
         for (told, amount) in self.falsifier.falsify(how, (liar, to, kind), message) {
             match told.way {
                 Way::Withhold => falsified.is_withheld = true,
@@ -60,8 +61,8 @@ impl<S: System> Core<S> {
     }
 
     /// Lets a liar keep a message that it sends or receives, if a lie of this run may need it.
-    pub(super) fn liar_knows(&mut self, liar: ReplicaId, sent: Option<MessageKind>, message: &S::Message) {
-        if S::DERIVED_LIES.is_some() && self.lies.remembers() {
+    pub(super) fn liar_knows(&mut self, liar: ReplicaId, sent: Option<MessageKind>, message: &Message) {
+        if self.system.derived_lies.is_some() && self.lies.remembers() {
             self.falsifier.remember(liar, sent.map(|kind| (self.event, kind)), message);
         }
     }
@@ -95,9 +96,9 @@ impl<S: System> Core<S> {
 
     /// Computes the guarantees that the lies so far leave.
     pub(super) fn owe(&mut self) {
-        self.owed = if S::PROFILE.has(Feature::Bft) {
+        self.owed = if self.system.profile.has(Feature::Bft) {
             Guarantees::all_if(self.bears(self.deceivers))
-        } else if S::PROFILE.misses(Feature::Liars) && !self.liars.is_empty() {
+        } else if self.system.profile.misses(Feature::Liars) && !self.liars.is_empty() {
             Guarantees::all_if(false)
         } else {
             guarantees::owed(&self.config.cluster, self.deceivers.len(), self.equivocated, false)
@@ -106,7 +107,7 @@ impl<S: System> Core<S> {
 
     /// Whether the system has been told lies under which it promises nothing, not even to go on running.
     pub(super) fn tests_hardening(&self) -> bool {
-        (S::PROFILE.has(Feature::Bft) || S::PROFILE.misses(Feature::Liars))
+        (self.system.profile.has(Feature::Bft) || self.system.profile.misses(Feature::Liars))
             && !self.owed.safety
             && !self.deceivers.is_empty()
     }

@@ -8,7 +8,7 @@ use crate::protocol::observation::Who;
 use crate::world::core::Core;
 use crate::world::system::System;
 
-impl<S: System> Core<S> {
+impl Core {
     /// Counts what a replica did in this event, when it has handled it or before it crashes.
     #[inline]
     pub(super) fn step_ends(&mut self, id: ReplicaId) {

@@ -33,7 +33,7 @@ pub const MISFIT: &str = "a reply does not fit its request";
 /// Maelstrom's codes of the errors after which an operation certainly has no effect.
 const DEFINITE_ERRORS: [u64; 9] = [1, 10, 11, 12, 14, 20, 21, 22, 30];
 
-impl<S: System> Core<S> {
+impl Core {
     /// A client makes its next call.
     pub(super) fn begin_call(&mut self, id: ClientId) {
         let Some(callers) = &mut self.callers else { return };

@@ -53,10 +53,10 @@ use crate::protocol::property::Properties;
 use crate::protocol::step::{Handling, Stall, Step};
 use crate::protocol::terms::stored_name;
 use crate::recovery::phase::RunPhase;
-use crate::recovery::service::Recovering;
 use crate::world::applicable;
 use crate::world::case::{Case, RunOptions};
 use crate::world::deployment::Deployment;
+use crate::world::erased::{Message, SystemTable};
 use crate::world::event::{Event, Midway, Split, TWIN};
 use crate::world::recovery_state::Recovery;
 use crate::world::round_state::Rounds;
@@ -79,7 +79,7 @@ struct Timer {
 /// The state that the world keeps for one replica.
 #[derive(Debug, Educe)]
 #[educe(Clone)]
-pub(crate) struct Node<M> {
+pub(crate) struct Node {
     pub(crate) up: bool,
     pub(crate) paused: bool,
     /// Whether it never starts again.
@@ -92,7 +92,7 @@ pub(crate) struct Node<M> {
     /// How many random numbers it has drawn since it started.
     draws: u64,
     /// Events for the replica that arrived while it was paused.
-    pub(crate) deferred: Vec<Event<M>>,
+    pub(crate) deferred: Vec<Event>,
     pub(crate) device: Device,
     /// The number of messages that it has sent to each client.
     pub(crate) replies: Vec<u64>,
@@ -112,15 +112,16 @@ pub(crate) const ALL_EFFECTS: u32 = u32::MAX;
 
 /// The world without the replicas, which access it through `Env`.
 #[derive(Educe)]
-#[educe(Clone(bound(false)))]
+#[educe(Clone)]
 #[allow(clippy::struct_excessive_bools, reason = "independent facts about a run")]
-pub struct Core<S: System> {
+pub(crate) struct Core {
+    pub(crate) system: &'static SystemTable,
     pub(crate) now: Time,
     pub(crate) event: u64,
     pub(crate) config: Config,
     pub(crate) keys: Keys,
-    pub(crate) queue: Queue<Event<S::Message>>,
-    pub(crate) nodes: Vec<Node<S::Message>>,
+    pub(crate) queue: Queue<Event>,
+    pub(crate) nodes: Vec<Node>,
     pub(crate) clocks: [Clock; REPLICAS_MAX],
     pub(crate) network: Network,
     /// The planted bugs, which the decoder of messages needs.
@@ -130,13 +131,11 @@ pub struct Core<S: System> {
     /// A buffer for an encoded message.
     pub(crate) bytes: Vec<u8>,
     /// Messages that are held by a clog.
-    pub(crate) held: Vec<(ReplicaId, ReplicaId, u32, S::Message)>,
+    pub(crate) held: Vec<(ReplicaId, ReplicaId, u32, Message)>,
     pub(crate) clients: Clients,
     /// The clients of a system that names a workload. They take the place of `clients`.
     pub(crate) callers: Option<Box<Callers>>,
     pub(super) deployment: Option<Rc<dyn Deployment>>,
-    /// The same object, if it is a cluster of servers.
-    pub(super) servers: Option<Rc<dyn Recovering>>,
     /// The witness of `violation`, and why a check at the end of the run has decided nothing.
     pub(crate) witness: Option<Box<Witness>>,
     pub(crate) undecided: Option<String>,
@@ -159,8 +158,8 @@ pub struct Core<S: System> {
     pub(crate) triggers: Triggers,
     pub(crate) sites: Sites,
     pub(crate) liars: ReplicaSet,
-    pub(crate) lies: Lies<S::Message>,
-    pub(crate) falsifier: Falsifier<S::Message>,
+    pub(crate) lies: Lies<Message>,
+    pub(crate) falsifier: Falsifier<Message>,
     /// The highest height whose validators a replica has asked for.
     pub(crate) weighed: u64,
     pub(crate) split: Option<Split>,
@@ -196,7 +195,7 @@ pub struct Core<S: System> {
     pub(crate) run_options: RunOptions,
     pub(crate) tests_failover: bool,
     pub(crate) recovery: Recovery,
-    pub(crate) rounds: Rounds<S::Message>,
+    pub(crate) rounds: Rounds,
     /// Whether the rest of the plan is left out (`world/branch.rs`).
     pub(crate) planless: bool,
     /// Whether the cluster may have converged since the last check.
@@ -219,7 +218,7 @@ pub struct Core<S: System> {
     pub(crate) options: Options,
 }
 
-impl<M> Node<M> {
+impl Node {
     fn new() -> Self {
         Node {
             up: false,
@@ -256,9 +255,10 @@ impl<M> Node<M> {
     }
 }
 
-impl<S: System> Core<S> {
-    pub(crate) fn new() -> Self {
+impl Core {
+    pub(crate) fn new(system: &'static SystemTable) -> Self {
         Core {
+            system,
             now: 0,
             event: 0,
             config: Config::default(),
@@ -271,10 +271,9 @@ impl<S: System> Core<S> {
             message_bytes: 0,
             bytes: Vec::new(),
             held: Vec::new(),
-            clients: Clients::new(S::WORKLOAD),
+            clients: Clients::new(system.workload),
             callers: None,
             deployment: None,
-            servers: None,
             witness: None,
             undecided: None,
             zones: Vec::new(),
@@ -296,7 +295,7 @@ impl<S: System> Core<S> {
             split: None,
             between_twins: Vec::new(),
             cluster_view: ClusterView::default(),
-            checkers: Checkers::new(S::INVARIANTS, S::WORKLOAD).of(&S::PROFILE, size_of::<S::Durable>() > 0),
+            checkers: Checkers::new(system.invariants, system.workload).of(&system.profile, system.has_durable),
             midway: None,
             exit: None,
             effects_left: ALL_EFFECTS,
@@ -339,10 +338,10 @@ impl<S: System> Core<S> {
         let replicas = case.config.cluster.replicas;
         (self.now, self.event, self.activity) = (0, 0, 0);
         self.config.clone_from(&case.config);
-        let clients = self.deployment.as_ref().map(|it| it.begin(case, &mut self.config)).or_else(S::clients);
+        let clients = self.deployment.as_ref().map(|it| it.begin(case, &mut self.config)).or_else(self.system.clients);
         self.keys = Keys::new(case.seed);
         self.queue.clear();
-        self.zones = S::zones(&self.config.cluster);
+        self.zones = (self.system.zones)(&self.config.cluster);
         self.nodes.resize_with(replicas.into(), Node::new);
         for node in &mut self.nodes {
             node.reset(&self.zones, self.config.workload.clients);
@@ -356,21 +355,21 @@ impl<S: System> Core<S> {
         self.held.clear();
         self.clients.reset(&self.config);
         self.callers = clients.map(|clients| Box::new(Callers::new(clients, &self.config, &self.keys)));
-        self.callers.iter_mut().for_each(|callers| callers.tells_keys_apart = self.servers.is_some());
+        self.callers.iter_mut().for_each(|callers| callers.tells_keys_apart = self.deployment.is_some());
         (self.witness, self.undecided) = (None, None);
         self.damage_budget.reset(&self.config);
         self.faults.reset(replicas);
         self.conditions = [(ReplicaSet::first(replicas), true, 0); REPLICAS_MAX];
         self.liars = case.liars;
         self.cluster_view.reset(&self.config, case.liars);
-        self.checkers.reset(&self.config, case.liars, S::EXEMPT);
-        self.checkers.set_founded(S::FOUNDED);
+        self.checkers.reset(&self.config, case.liars, self.system.exempt);
+        self.checkers.set_founded(self.system.founded);
         self.checkers.ignored.reset(&case.checks);
         self.checkers.leave_outputs_to_a_workload(self.callers.is_some());
         let settings = self.callers.as_ref().map(|callers| &callers.settings);
         let marks =
             case.marks.iter().filter(|mark| settings.is_none_or(|clients| applicable::can_show(clients, **mark)));
-        self.marks.reset(marks.filter_map(|mark| S::PROFILE.shows(S::shows(*mark)?)));
+        self.marks.reset(marks.filter_map(|mark| self.system.profile.shows((self.system.shows)(*mark)?)));
         self.service.reset(self.config.workload.clients);
         self.properties.reset();
         self.coverage.reset(&self.config, case.liars);
@@ -403,7 +402,7 @@ impl<S: System> Core<S> {
         } else {
             Stall::Plain
         };
-        S::PROFILE.family().map(|_| Step { handling: Handling::End(stall), status: Status::Normal })
+        self.system.profile.family().map(|_| Step { handling: Handling::End(stall), status: Status::Normal })
     }
 
     /// Notes what a replica is about to handle.
@@ -455,7 +454,7 @@ impl<S: System> Core<S> {
         if let Some(nearness) = self.checkers.nearness.take() {
             self.coverage.near(nearness);
         }
-        if const { S::PROFILE.has(Feature::Bft) }
+        if self.system.profile.has(Feature::Bft)
             && let Some(bft) = &mut self.checkers.bft
         {
             bft.word.take().into_iter().for_each(|word| self.coverage.own_word(word));
@@ -531,7 +530,8 @@ impl<S: System> Core<S> {
             self.close_run();
         }
         let is_exempt = |name: &str| {
-            S::EXEMPT.iter().any(|(exempt, _)| stored_name(exempt) == name) || needs::exempts(S::PROFILE.missed(), name)
+            self.system.exempt.iter().any(|(exempt, _)| stored_name(exempt) == name)
+                || needs::exempts(self.system.profile.missed(), name)
         };
         let is_stall = violation.invariant == invariants::liveness::NAME;
         let step = self.step.filter(|_| is_stall || invariants::is_broken_by_a_step(violation.invariant));

@@ -13,16 +13,15 @@ use crate::protocol::observation::{Observation, SkipReason, Who};
 use crate::protocol::profile::Feature;
 use crate::world::World;
 use crate::world::core::Core;
-use crate::world::deployment::{Deployment, Period, Visit, WAKE};
+use crate::world::deployment::{Deployment, Visit, WAKE};
 use crate::world::event::Said;
 use crate::world::inject::Effect;
 use crate::world::system::{Env, System};
 
-impl<S: System> Core<S> {
-    /// The deployment. The compiler removes all questions to it for other systems.
+impl Core {
     #[inline]
     pub(crate) fn deployment(&self) -> Option<&dyn Deployment> {
-        if const { S::PROFILE.has(Feature::Files) } { self.deployment.as_deref() } else { None }
+        self.deployment.as_deref()
     }
 
     /// Offers an action to the deployment. Returns `None` if the world is to carry the action out.
@@ -40,17 +39,17 @@ impl<S: System> Core<S> {
         }))
     }
 
-    pub(super) fn enter(&mut self, period: Period) {
+    /// The faults have ended, or the final reads begin.
+    pub(super) fn tell_deployment(&mut self) {
         if let Some(deployment) = self.deployment() {
-            deployment.enter(period);
+            deployment.enter(self.phase());
             self.wake_all();
         }
     }
 
     /// After the faults, the services of servers say what is missing.
     pub(super) fn is_deployment_busy(&self) -> bool {
-        let is_asked = self.servers().is_none() || !self.have_faults_ended();
-        is_asked && self.deployment().is_some_and(Deployment::is_busy)
+        !self.have_faults_ended() && self.deployment().is_some_and(Deployment::is_busy)
     }
 
     pub(super) fn wake_deployment(&mut self) {
@@ -83,7 +82,7 @@ impl<S: System> Core<S> {
     }
 }
 
-impl<S: System> World<S> {
+impl World {
     /// Lets the replicas of a deployment show themselves.
     #[cold]
     pub(super) fn visit(&mut self, visit: Visit) {

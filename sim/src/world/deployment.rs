@@ -4,27 +4,17 @@
 use std::any::Any;
 
 use crate::base::ids::{ReplicaId, ReplicaSet, TimerId};
+use crate::base::time::Time;
 use crate::config::spec::Config;
 use crate::history::Clients;
 use crate::plan::ActionKind;
 use crate::protocol::observation::{Fault, SkipReason};
+use crate::recovery::phase::RunPhase;
+use crate::recovery::service::Service;
 use crate::world::case::Case;
 
 /// The timer with which the world wakes the replicas when their deployment has work for them.
 pub const WAKE: TimerId = TimerId(0);
-
-/// The periods of a run: a coarse view of its phases.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
-pub enum Period {
-    /// Faults may happen.
-    #[default]
-    Faults,
-    /// The faults have ended.
-    Healed,
-    /// The calm period has ended, too.
-    Final,
-}
 
 /// A moment at which the replicas of a deployment may be looked at from outside.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -49,9 +39,15 @@ pub trait Deployment: Any {
     /// An action is due; `target` comes with whether that replica is up. Returns `None` if the world is to carry the action
     /// out, and otherwise the fault as which the deployment does so itself.
     fn act(&self, what: ActionKind, target: Option<(ReplicaId, bool)>) -> Result<Option<Fault>, SkipReason>;
-    /// The next period begins.
-    fn enter(&self, period: Period);
-    /// Whether it has work that the present period has to wait for.
+    /// The faults end and this phase begins, or the final reads begin.
+    fn enter(&self, phase: RunPhase);
+    /// The time for a recovery, and whether the user has stated it.
+    fn time_to_recover(&self) -> (Time, bool);
+    /// The nodes whose files are damaged.
+    fn damaged(&self) -> ReplicaSet;
+    /// Calls the function for the user's own clients, and last for the nodes.
+    fn each_service(&self, visit: &mut dyn FnMut(&mut dyn Service));
+    /// Whether it has work that the end of the faults has to wait for.
     fn is_busy(&self) -> bool;
     /// The replica that leads, if that is known.
     fn leader(&self) -> Option<ReplicaId>;

@@ -11,12 +11,13 @@ use crate::base::time::Time;
 use crate::config::workload::{Reply, Request};
 use crate::devices::device::Sync;
 use crate::protocol::observation::Observation;
+use crate::world::erased::Message;
 
 /// An event in the queue.
 #[derive(Clone, Debug)]
-pub(crate) enum Event<M> {
+pub(crate) enum Event {
     /// A message between replicas arrives; `number` is its index in `Outcomes`.
-    Deliver { from: ReplicaId, to: ReplicaId, number: u32, message: M },
+    Deliver { from: ReplicaId, to: ReplicaId, number: u32, message: Message },
     /// A request arrives at a replica.
     Request { to: ReplicaId, request: Request },
     /// A reply arrives at its client.
@@ -115,7 +116,7 @@ impl Split {
 
     /// The end of a read or a sync of the first instance, for the second one, if that has started it, too.
     #[cold]
-    pub(crate) fn shared<M>(self, event: &Event<M>) -> Option<Event<M>> {
+    pub(crate) fn shared(self, event: &Event) -> Option<Event> {
         let concerns = |id, io: IoId| self.liars.has(id) && !self.is_twin && io.0 <= self.ios[id.index()];
         match *event {
             Event::Sync { id, io, sync, .. } if concerns(id, io) => {
@@ -130,7 +131,7 @@ impl Split {
 
     /// Whether the second instance has to handle the event.
     #[cold]
-    pub(crate) fn concerns<M>(self, event: &Event<M>, between_twins: &[u32]) -> bool {
+    pub(crate) fn concerns(self, event: &Event, between_twins: &[u32]) -> bool {
         match event {
             Event::Deliver { from, number, .. } if self.liars.has(*from) => between_twins.binary_search(number).is_ok(),
             Event::Deliver { from, to, .. } => self.liars.has(*to) && self.side.has(*from),

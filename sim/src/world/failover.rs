@@ -43,15 +43,15 @@ pub fn stays_dead<S: System>(env: &Env<'_, S>) -> bool {
     env.core.phase().is_failover() && env.core.recovery.dead.has(env.id)
 }
 
-impl<S: System> Core<S> {
+impl Core {
     /// Decides whether the run gets the failover phase, and who stays away in it.
     pub(super) fn phase_after_faults(&self) -> RunPhase {
         let cluster = &self.config.cluster;
         let entries = self.cluster_view.committed.len() as u32 + self.config.workload.requests;
         let has_room = cluster.checkpoint_interval > 0 || entries + LOG_ROOM < cluster.log_slots;
         // A system without a profile has not said that its leader can change, so it has to have shown that.
-        let elects = (S::PROFILE.is_declared() || self.cluster_view.view_max > 0)
-            && (!S::PROFILE.misses(Feature::Elections) || S::PROFILE.has(Feature::Bft));
+        let elects = (self.system.profile.is_declared() || self.cluster_view.view_max > 0)
+            && (!self.system.profile.misses(Feature::Elections) || self.system.profile.has(Feature::Bft));
         let is_library = elects && has_room && self.callers.as_ref().is_none_or(|it| it.recorder().is_some());
         // The phase's own crash and election must not count as the marks of the scenario.
         let is_tested = self.tests_failover
@@ -108,11 +108,10 @@ impl<S: System> Core<S> {
     /// All replicas are healed for now.
     pub(super) fn await_quorum(&mut self) {
         self.begin_services();
-        if self.servers().is_some() {
-            return self.start_deadline();
+        if self.deployment().is_none() {
+            self.observe(Who::World, Observation::Custom { what: STAY_AWAY.with([0]) });
         }
-        self.observe(Who::World, Observation::Custom { what: STAY_AWAY.with([0]) });
-        self.set_deadline(Deadline::new(self.now, self.config.heal_max / 8));
+        self.start_deadline();
     }
 
     fn send_probes(&mut self) {
@@ -160,7 +159,7 @@ impl<S: System> Core<S> {
     }
 }
 
-impl<S: System> World<S> {
+impl World {
     /// The others are on their own from now on, and get new requests. `cut_off` were so before the phase.
     pub(super) fn ask_survivors(&mut self, cut_off: ReplicaSet) {
         let away = self.core.phase().away();
@@ -185,7 +184,7 @@ impl<S: System> World<S> {
     #[cold]
     pub(super) fn watch_for_quorum(&mut self) {
         let core = &mut self.core;
-        let (is_of_servers, is_due) = (core.servers().is_some(), core.recovery.course.is_due(core.now));
+        let (is_of_servers, is_due) = (core.deployment().is_some(), core.recovery.course.is_due(core.now));
         let lacks_member = is_of_servers && core.open_at(&core.moment()).lacks_member;
         let away = if lacks_member { ReplicaSet::default() } else { core.choose_away() };
         if !away.is_empty() {

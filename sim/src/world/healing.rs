@@ -3,11 +3,10 @@
 use crate::protocol::observation::{Observation, Who};
 use crate::recovery::phase::RunPhase;
 use crate::world::World;
-use crate::world::deployment::Period;
 use crate::world::event::Event;
 use crate::world::system::System;
 
-impl<S: System> World<S> {
+impl World {
     /// The faults end. The heal phase begins, or first the failover phase.
     pub(super) fn heal(&mut self) {
         if self.core.have_faults_ended() {
@@ -44,7 +43,7 @@ impl<S: System> World<S> {
         if were_paused {
             core.resume_clients();
         }
-        core.enter(Period::Healed);
+        core.tell_deployment();
         core.queue.push(core.now, Event::Check);
         match phase {
             RunPhase::Failover { .. } => self.ask_survivors(cut_off),

@@ -57,7 +57,7 @@ pub(crate) enum Effect {
     Forget,
 }
 
-impl<S: System> Core<S> {
+impl Core {
     /// Prepares the plan of a run.
     pub(crate) fn plan(&mut self, case: &Case) {
         self.actions.clone_from(&case.actions);
@@ -239,9 +239,9 @@ impl<S: System> Core<S> {
                 self.options = Options(draws);
             }
             ActionKind::Starve { .. } => return Ok(self.starve(action, what, target)),
-            _ if S::PROFILE.has(Feature::Files) && what.fault().damages() => {
+            _ if self.system.profile.has(Feature::Files) && what.fault().damages() => {
                 self.damageable(target, 0).map_err(|why| (who, why))?;
-                S::damage_files(target, what).then_some(()).ok_or((who, SkipReason::TooMuchDamage))?;
+                (self.system.damage_files)(target, what).then_some(()).ok_or((who, SkipReason::TooMuchDamage))?;
                 self.damage_budget.damaged(target, 0);
                 self.observe(who, injected);
             }
@@ -333,7 +333,7 @@ impl<S: System> Core<S> {
                 None => Err(SkipReason::NoLiar),
             },
             ActionKind::Transfer { .. } | ActionKind::Wipe { .. } | ActionKind::Starve { .. }
-                if !S::FAULTS.contains(&what.fault()) =>
+                if !self.system.faults.contains(&what.fault()) =>
             {
                 Err(SkipReason::NotAllowed)
             }
@@ -349,21 +349,21 @@ impl<S: System> Core<S> {
             {
                 Err(SkipReason::NotAllowed)
             }
-            ActionKind::Tune { .. } if !S::PROFILE.has(Feature::Options) => Err(SkipReason::NotAllowed),
-            ActionKind::Falsify(_) if S::DERIVED_LIES.is_none() => Err(SkipReason::NotAllowed),
-            ActionKind::Amnesia if !S::PROFILE.has(Feature::Bft) => Err(SkipReason::NotAllowed),
-            ActionKind::Weigh { .. } if !S::PROFILE.has(Feature::Weights) => Err(SkipReason::NotAllowed),
+            ActionKind::Tune { .. } if !self.system.profile.has(Feature::Options) => Err(SkipReason::NotAllowed),
+            ActionKind::Falsify(_) if self.system.derived_lies.is_none() => Err(SkipReason::NotAllowed),
+            ActionKind::Amnesia if !self.system.profile.has(Feature::Bft) => Err(SkipReason::NotAllowed),
+            ActionKind::Weigh { .. } if !self.system.profile.has(Feature::Weights) => Err(SkipReason::NotAllowed),
             ActionKind::Weigh { weights } if weights.sum(all) == 0 => Err(SkipReason::NoTarget),
             ActionKind::Wipe { .. } if self.cluster_view.has_stranded() => Err(SkipReason::TooMuchDamage),
             ActionKind::Wipe { .. }
-                if !self.survives(1, target) || S::FOUNDED && self.cluster_view.committed.is_empty() =>
+                if !self.survives(1, target) || self.system.founded && self.cluster_view.committed.is_empty() =>
             {
                 Err(SkipReason::NotAllowed)
             }
             ActionKind::Wipe { .. } => {
-                let most = S::wipes_max(&self.config.cluster);
+                let most = (self.system.wipes_max)(&self.config.cluster);
                 let amid_change = self.cluster_view.has_open_change();
-                let most = if amid_change { most.min(S::WIPES_MAX_AMID_CHANGE) } else { most };
+                let most = if amid_change { most.min(self.system.wipes_max_amid_change) } else { most };
                 let may = target.is_some_and(|target| {
                     self.nodes[target.index()].disks_replaced + 1 < DISKS_MAX
                         && self.damage_budget.may_wipe(target, most)
@@ -414,9 +414,9 @@ impl<S: System> Core<S> {
         let is_whole = self.nodes.iter().all(|node| node.disks_replaced == 0)
             && self.cluster_view.replicas.iter().all(|replica| !replica.damaged);
         // Nobody else would found the cluster.
-        let is_founded = !S::FOUNDED || !self.cluster_view.committed.is_empty();
-        S::PROFILE.family().is_some()
-            && (!keeps_links || S::PROFILE.survives_partial_partitions(cluster))
+        let is_founded = !self.system.founded || !self.cluster_view.committed.is_empty();
+        self.system.has_family
+            && (!keeps_links || self.system.profile.survives_partial_partitions(cluster))
             && left >= cluster.replication_quorum.max(cluster.view_change_quorum).into()
             && (!cluster.reconfigures() || self.tests_failover && self.may_lose(away))
             && self.liars.is_empty()
@@ -433,7 +433,7 @@ impl<S: System> Core<S> {
 
     /// Whether the system guarantees to survive `more` further crashes now, including that of the target.
     pub(super) fn survives(&self, more: u8, target: Option<ReplicaId>) -> bool {
-        let most = S::crashes_max(&self.config.cluster);
+        let most = (self.system.crashes_max)(&self.config.cluster);
         let unwell = |id: &ReplicaId| {
             let replica = &self.cluster_view.replicas[id.index()];
             let is_doomed = self.midway.is_some_and(|midway| midway.target == *id);
@@ -509,7 +509,7 @@ impl<S: System> Core<S> {
     /// The primary of the highest started view according to the cluster view. If it is unknown, the usual primary of
     /// the highest view.
     pub(crate) fn believed_primary(&self) -> ReplicaId {
-        if const { S::PROFILE.misses(Feature::Elections) && !S::PROFILE.has(Feature::Bft) } {
+        if self.system.profile.misses(Feature::Elections) && !self.system.profile.has(Feature::Bft) {
             return self.deployment().and_then(Deployment::leader).unwrap_or(self.replied);
         }
         self.cluster_view.primary.unwrap_or(client::primary_of(self.cluster_view.view_max, self.replicas()))

@@ -30,8 +30,10 @@ mod call;
 pub mod calls;
 pub mod case;
 mod core;
+mod deadlines;
 mod deployed;
 pub mod deployment;
+pub(crate) mod erased;
 mod event;
 pub mod failover;
 mod healing;
@@ -53,8 +55,6 @@ pub mod traffic;
 mod transcribe;
 mod transport;
 mod twins;
-
-pub use self::core::Core;
 
 use std::rc::Rc;
 
@@ -81,8 +81,9 @@ use crate::recovery::phase::RunPhase;
 use crate::world::backlog::Backlog;
 use crate::world::branch::{Branch, Snapshots};
 use crate::world::case::{Case, Outcome, RunOptions, Verdict};
-use crate::world::core::ALL_EFFECTS;
+use crate::world::core::{ALL_EFFECTS, Core};
 use crate::world::deployment::{Deployment, Visit};
+use crate::world::erased::{Durable, Replica, SystemTable};
 use crate::world::event::Event;
 use crate::world::inject::Effect;
 use crate::world::system::{Bug, ClusterSpec, Env, System};
@@ -96,16 +97,16 @@ const BRIEF_CHECK_EVENTS: u64 = 256;
 const QUEUE_MAX: usize = 1 << 20;
 
 /// Runs cases of one system, one after another; reuses its allocations.
-pub struct World<S: System> {
-    core: Core<S>,
-    replicas: Vec<Option<S>>,
-    twins: Vec<Twin<S>>,
+pub struct World {
+    core: Core,
+    replicas: Vec<Option<Box<dyn Replica>>>,
+    twins: Vec<Twin>,
     /// The state that crashed replicas keep outside the simulated disk.
-    left: Vec<Option<S::Durable>>,
+    left: Vec<Option<Durable>>,
     spec: ClusterSpec,
     /// The content of the current read.
     buffer: Vec<u8>,
-    snapshots: Snapshots<S>,
+    snapshots: Snapshots,
     /// Called before the event with this number.
     pause: Option<(u64, fn())>,
 }
@@ -119,11 +120,14 @@ enum Ending {
     Broken,
 }
 
-impl<S: System> World<S> {
-    /// An empty world.
-    #[allow(clippy::new_without_default)]
-    pub fn new() -> Self {
-        let core = Core::new();
+impl World {
+    /// An empty world for a system.
+    pub fn of<S: System>() -> Self {
+        World::new(SystemTable::of::<S>())
+    }
+
+    pub(crate) fn new(system: &'static SystemTable) -> Self {
+        let core = Core::new(system);
         let (spec, snapshots) = (core.spec(), Snapshots::none());
         World {
             core,
@@ -138,9 +142,8 @@ impl<S: System> World<S> {
     }
 
     /// A world whose replicas belong to this deployment.
-    #[doc(hidden)]
-    pub fn of_deployment(deployment: Rc<dyn Deployment>) -> Self {
-        let mut world = World::new();
+    pub fn of_deployment<S: System>(deployment: Rc<dyn Deployment>) -> Self {
+        let mut world = World::of::<S>();
         world.core.deployment = Some(deployment);
         world
     }
@@ -300,7 +303,7 @@ impl<S: System> World<S> {
         self.left.clear();
         self.left.resize_with(replicas, || None);
         let on = |bug: &Bug| case.bugs.iter().any(|name| name == bug.name);
-        self.core.bugs = (0..S::BUGS.len()).filter(|index| on(&S::BUGS[*index])).collect();
+        self.core.bugs = (0..self.core.system.bugs.len()).filter(|index| on(&self.core.system.bugs[*index])).collect();
         self.spec = self.core.spec();
     }
 
@@ -408,27 +411,27 @@ impl<S: System> World<S> {
         match event {
             Event::Deliver { from, to, number, message } => {
                 if let Some(message) = self.core.arrive(from, to, number, message) {
-                    self.core.message_bytes = S::size(&message);
+                    self.core.message_bytes = message.size();
                     let wrong_signature = self.core.marks.wrong_signature(self.core.event);
-                    if self.core.message_bytes > S::MESSAGE_BYTES_MAX / 2 || wrong_signature {
+                    if self.core.message_bytes > self.core.system.message_bytes_max / 2 || wrong_signature {
                         self.deliver_unacceptable(from, to, message, wrong_signature);
                     } else if self
                         .core
                         .marks
                         .sole_lie(self.core.event)
-                        .is_some_and(|lie| S::SPOILED_PROOFS.contains(&lie))
+                        .is_some_and(|lie| self.core.system.spoiled_proofs.contains(&lie))
                     {
                         self.deliver_unproven(from, to, message);
                     } else {
-                        self.call(to, Handling::Message(S::kind(&message)), |replica, env| {
-                            replica.deliver(env, from, message);
+                        self.call(to, Handling::Message(message.kind()), |replica, core, id| {
+                            replica.deliver(core, id, from, message);
                         });
                     }
                 }
             }
             Event::Request { to, request } => {
                 if let Some(request) = self.core.request_arrives(to, request) {
-                    self.call(to, Handling::Request, |replica, env| replica.request(env, request));
+                    self.call(to, Handling::Request, |replica, core, id| replica.request(core, id, request));
                 }
             }
             Event::Reply(reply) => self.core.reply_arrives(&reply),
@@ -438,7 +441,7 @@ impl<S: System> World<S> {
                 if self.core.nodes[id.index()].paused {
                     self.core.nodes[id.index()].deferred.push(Event::Timer { id, timer, generation });
                 } else if self.core.timer_ran_out(id, timer, generation) {
-                    self.call(id, Handling::Timer, |replica, env| replica.timer(env, timer));
+                    self.call(id, Handling::Timer, |replica, core, id| replica.timer(core, id, timer));
                 }
             }
             Event::Sync { .. } | Event::Read { .. } => self.disk_done(event),
@@ -455,7 +458,7 @@ impl<S: System> World<S> {
             }
             Event::Admin(members) => {
                 if let Some((primary, command)) = self.core.admin(members) {
-                    self.call(primary, Handling::Command, |replica, env| replica.admin(env, command));
+                    self.call(primary, Handling::Command, |replica, core, id| replica.admin(core, id, command));
                 }
             }
             Event::Boot(id) => self.boot(id),
@@ -483,13 +486,13 @@ impl<S: System> World<S> {
 
     /// Calls a replica that is up.
     #[inline]
-    fn call(&mut self, id: ReplicaId, handling: Handling, call: impl FnOnce(&mut S, &mut Env<'_, S>)) {
+    fn call(&mut self, id: ReplicaId, handling: Handling, call: impl FnOnce(&mut dyn Replica, &mut Core, ReplicaId)) {
         if let Some(replica) = &mut self.replicas[id.index()] {
             if let Some(midway) = self.core.midway.filter(|midway| midway.target == id) {
                 self.core.effects_left = midway.effects;
             }
             self.core.step_begins(id, handling);
-            self.core.run_code(id, |core| call(replica, &mut Env { id, core }));
+            self.core.run_code(id, |core| call(&mut **replica, core, id));
             self.core.step_ends(id);
             self.core.visit_step(id);
             if self.core.midway.is_some() {
@@ -512,7 +515,7 @@ impl<S: System> World<S> {
         }
     }
 
-    fn disk_done(&mut self, event: Event<S::Message>) {
+    fn disk_done(&mut self, event: Event) {
         let (Event::Sync { id, incarnation, .. } | Event::Read { id, incarnation, .. }) = event else { return };
         let node = &mut self.core.nodes[id.index()];
         if node.incarnation != incarnation {
@@ -530,14 +533,14 @@ impl<S: System> World<S> {
             Event::Sync { io, sync, .. } => {
                 let done = self.core.sync_ends(id, io, sync);
                 let result = if done { IoResult::Synced } else { IoResult::Failed };
-                self.call(id, Handling::Disk, |replica, env| replica.disk_done(env, io, result));
+                self.call(id, Handling::Disk, |replica, core, id| replica.disk_done(core, id, io, result));
             }
             Event::Read { io, offset, length, .. } => {
                 let mut buffer = std::mem::take(&mut self.buffer);
                 let range = offset..offset.saturating_add(length.into());
                 let done = self.core.read_ends(id, io, range, &mut buffer);
                 let result = if done { IoResult::Read(&buffer) } else { IoResult::Failed };
-                self.call(id, Handling::Disk, |replica, env| replica.disk_done(env, io, result));
+                self.call(id, Handling::Disk, |replica, core, id| replica.disk_done(core, id, io, result));
                 self.buffer = buffer;
             }
             _ => {}
@@ -555,9 +558,9 @@ impl<S: System> World<S> {
             self.core.observe(Who::Replica(id), Observation::Restarted);
             self.core.observe_disk(id);
         }
-        let left = self.left[id.index()].take().unwrap_or_default();
+        let left = self.left[id.index()].take();
         self.core.step_begins(id, Handling::Start);
-        let replica = self.core.run_code(id, |core| S::boot(&mut Env { id, core }, id, &self.spec, left));
+        let replica = self.core.run_code(id, |core| (core.system.boot)(core, id, &self.spec, left));
         self.replicas[id.index()] = Some(replica);
         self.core.visit_step(id);
         if self.core.midway.is_some() {
@@ -582,11 +585,11 @@ impl<S: System> World<S> {
                 self.core.replace_disk(target);
             }
             Effect::Command { to, command } => {
-                self.call(to, Handling::Command, |replica, env| replica.admin(env, command));
+                self.call(to, Handling::Command, |replica, core, id| replica.admin(core, id, command));
             }
             Effect::Forget => {
                 for liar in self.core.liars.and(ReplicaSet::first(self.core.replicas())).iter() {
-                    self.call(liar, Handling::Command, S::forget);
+                    self.call(liar, Handling::Command, |replica, core, id| replica.forget(core, id));
                 }
             }
             Effect::Branch { action } => self.branch_begins(action),
@@ -595,7 +598,7 @@ impl<S: System> World<S> {
                 self.heal();
             }
             Effect::Starve { target, span } => {
-                self.call(target, Handling::Command, |replica, env| replica.starve(env, span));
+                self.call(target, Handling::Command, |replica, core, id| replica.starve(core, id, span));
             }
             Effect::PowerLoss { down } => {
                 for id in (0..self.core.replicas()).map(ReplicaId) {
@@ -717,7 +720,7 @@ impl<S: System> World<S> {
         core.trace.visits = std::mem::take(&mut core.sites.visits);
         core.trace.own_with_data = core.checkers.own_with_data();
         core.trace.reached_its_situation = core.has_reached_its_situation();
-        let profile = if committed == 0 { S::certain_profile() } else { &S::PROFILE };
+        let profile = if committed == 0 { (core.system.certain_profile)() } else { &core.system.profile };
         Outcome {
             verdict,
             digest: core.trace.digest(),
@@ -735,7 +738,7 @@ impl<S: System> World<S> {
     }
 }
 
-impl<S: System> Core<S> {
+impl Core {
     fn has_reached_its_situation(&self) -> bool {
         self.marks.missing().iter().all(|mark| matches!(mark, Mark::Committed(_)))
     }

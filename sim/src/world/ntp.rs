@@ -20,7 +20,7 @@ use crate::world::core::Core;
 use crate::world::event::Event;
 use crate::world::system::System;
 
-impl<S: System> Core<S> {
+impl Core {
     /// Reports the clocks at the start of the run, and schedules the time service.
     pub(crate) fn clocks_begin(&mut self) {
         for id in (0..self.replicas()).map(ReplicaId) {

@@ -84,7 +84,7 @@ impl System for Alone {
 }
 
 fn run(change: impl FnOnce(&mut Case)) -> Outcome {
-    World::<Alone>::new().run(&case(change), RunOptions::PLAIN)
+    World::of::<Alone>().run(&case(change), RunOptions::PLAIN)
 }
 
 fn case(change: impl FnOnce(&mut Case)) -> Case {
@@ -215,7 +215,7 @@ fn members_that_do_not_exist_are_no_members_and_those_in_force_are_not_waited_fo
 #[test]
 fn a_branch_is_the_same_run_up_to_its_event_and_another_one_afterwards() {
     let case = case(|case| case.actions = vec![slow(SECOND / 1000, SECOND), slow(2 * SECOND, SECOND)]);
-    let mut world = World::<Alone>::new();
+    let mut world = World::of::<Alone>();
     let original = world.run(&case, RunOptions::RECORDED);
     let recorded = world.trace().recorded().to_vec();
     assert_eq!(world.outcomes().begun().iter().map(|begun| begun.action).collect::<Vec<_>>(), [0, 1]);
@@ -246,7 +246,7 @@ fn a_branch_is_the_same_run_up_to_its_event_and_another_one_afterwards() {
 #[test]
 fn what_a_replica_prints_has_its_place_in_the_trace_and_changes_nothing() {
     let case = case(|_| {});
-    let mut world = World::<Alone>::new();
+    let mut world = World::of::<Alone>();
     let silent = world.run(&case, RunOptions::RECORDED);
     assert!(world.trace().notes().is_empty());
     world.record_output(|| "one\ntwo\n".to_string());
@@ -332,7 +332,7 @@ impl System for Counter {
 #[test]
 fn answers_without_positions_are_judged_by_any_order_that_explains_them() {
     let case = case(|case| case.system = Counter::NAME.to_owned());
-    let mut world = World::<Counter>::new();
+    let mut world = World::of::<Counter>();
     let outcome = world.run(&case, RunOptions::PLAIN);
     assert_eq!((outcome.verdict, outcome.committed), (Verdict::Passed, 0));
     let forgetful = Case { bugs: vec!["forgets".to_owned()], ..case };
@@ -348,7 +348,7 @@ fn no_early_heal_phase_begins_while_a_task_starves() {
         let starve = ActionKind::Starve { target: Target::Primary, duration: 10 * MILLISECOND };
         case.actions = vec![at(5, starve), at(10, ActionKind::Heal), at(20, ActionKind::Heal)];
     });
-    let mut world = World::<Counter>::new();
+    let mut world = World::of::<Counter>();
     world.run(&case, RunOptions::RECORDED);
     let healed = world.trace().recorded().iter().find(|seen| seen.what == Observation::Healed);
     assert_eq!(healed.map(|seen| seen.at), Some(20 * MILLISECOND));
@@ -358,7 +358,7 @@ fn no_early_heal_phase_begins_while_a_task_starves() {
 #[cfg(debug_assertions)]
 #[should_panic(expected = "see `System::copy`")]
 fn a_copy_that_lacks_something_is_noticed() {
-    let mut world = World::<Counter>::new();
+    let mut world = World::of::<Counter>();
     world.keep_snapshots(1, usize::MAX);
     for seed in 0..100 {
         let case = case(|case| {

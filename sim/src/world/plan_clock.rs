@@ -32,7 +32,7 @@ pub fn faults_so_far<S: System>(env: &Env<'_, S>) -> u16 {
     env.core.sites.faults
 }
 
-impl<S: System> Core<S> {
+impl Core {
     /// Queues the first action and the end of the faults, unless the plan waits.
     pub(super) fn queue_plan(&mut self) {
         if !self.plan_clock.is_waiting {
@@ -43,9 +43,8 @@ impl<S: System> Core<S> {
 
     /// All that the plan has scheduled comes later by this span.
     pub(super) fn pause_plan(&mut self, span: Time) {
-        let is_planned = |event: &Event<S::Message>| {
-            matches!(event, Event::Act { .. } | Event::ActEnd(_) | Event::Boot(_) | Event::Heal)
-        };
+        let is_planned =
+            |event: &Event| matches!(event, Event::Act { .. } | Event::ActEnd(_) | Event::Boot(_) | Event::Heal);
         self.queue.postpone(span, is_planned);
         self.planned.iter_mut().for_each(|(at, _)| *at += span);
         self.plan_clock.floor = self.plan_clock.at(self.now);

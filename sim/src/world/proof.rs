@@ -11,7 +11,7 @@ use crate::world::core::Core;
 use crate::world::event::Event;
 use crate::world::system::System;
 
-impl<S: System> Core<S> {
+impl Core {
     /// The proof, once it has begun.
     pub(super) fn proof(&self) -> Option<&Proving> {
         self.callers.as_ref()?.proof.as_ref()
@@ -25,16 +25,9 @@ impl<S: System> Core<S> {
         }
         self.recovery.course.enter(RunPhase::ServiceCheck, self.now);
         self.begin_services();
-        let (lasting, time_of_step) = (self.lasting_faults(), self.deadline_of_step().end() - self.now);
+        let (lasting, time_of_step) = (self.lasting_faults(), self.deadline_of_phase().end() - self.now);
         self.callers.iter_mut().for_each(|callers| callers.begin_proof(time_of_step, lasting));
         self.prove()
-    }
-
-    /// A write may need a calm period to show, and the pauses take some time to grow that long.
-    fn deadline_of_step(&self) -> Deadline {
-        let mut deadline = self.recovery.course.usual_deadline(self.now);
-        deadline.extend(Reason::Calm, self.callers.as_ref().map_or(0, |it| it.settings.calm.saturating_mul(4)));
-        deadline
     }
 
     /// Queues the next call of the proof, or the end of the run. Returns whether there is such a call.
@@ -50,8 +43,8 @@ impl<S: System> Core<S> {
             }
             return false;
         };
-        if let Some(deadline) = is_new.then(|| self.deadline_of_step()) {
-            self.set_deadline(deadline);
+        if is_new {
+            self.start_deadline();
         }
         self.queue.push(at, Event::Ask(client));
         true

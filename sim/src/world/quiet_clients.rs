@@ -5,7 +5,7 @@ use crate::plan::ActionKind;
 use crate::world::core::Core;
 use crate::world::system::System;
 
-impl<S: System> Core<S> {
+impl Core {
     /// Whether no client sends a new request now.
     pub(super) fn are_clients_paused(&self) -> bool {
         self.faults.all_named().any(|named| matches!(named, ActionKind::PauseClients { .. }))

@@ -1,5 +1,5 @@
 //! Runs the phases after the faults: asks the [services](crate::recovery::service) what is missing, and carries out what
-//! the [course](crate::recovery::course) decides. No other file sets a deadline or reports that one has passed.
+//! the [course](crate::recovery::course) decides. No other file reports that a deadline has passed.
 
 use std::rc::Rc;
 
@@ -13,23 +13,16 @@ use crate::protocol::profile::Feature;
 use crate::recovery::course::{Extension, Lateness, Limits, Open};
 use crate::recovery::deadline::{Deadline, Reason};
 use crate::recovery::phase::RunPhase;
-use crate::recovery::service::{Missing, Moment, Recovering, Service, Shortfall};
+use crate::recovery::service::{Missing, Moment, Service, Shortfall};
 use crate::world::World;
 use crate::world::core::Core;
-use crate::world::deployment::{Deployment, Period};
+use crate::world::deployment::Deployment;
 use crate::world::event::Event;
 use crate::world::recovery_state::{Held, YieldsTo};
 use crate::world::system::{Env, System};
 
 /// On the clocks of servers. The usual deadline of a slow cluster is minutes, and nine of those cost minutes of CPU time.
 const PATIENCE_MAX: Time = 600 * SECOND;
-
-/// A world whose replicas are the machines of this cluster.
-pub fn world_of_servers<S: System>(cluster: Rc<impl Deployment + Recovering>) -> World<S> {
-    let mut world = World::of_deployment(cluster.clone());
-    world.core.servers = Some(cluster);
-    world
-}
 
 /// Where the run stands.
 pub fn moment<S: System>(env: &Env<'_, S>) -> Moment {
@@ -53,7 +46,7 @@ pub fn renew_deadline<S: System>(env: &mut Env<'_, S>) {
     }
 }
 
-impl<S: System> Core<S> {
+impl Core {
     #[inline]
     pub(crate) fn phase(&self) -> RunPhase {
         self.recovery.course.phase()
@@ -62,12 +55,6 @@ impl<S: System> Core<S> {
     #[inline]
     pub(crate) fn have_faults_ended(&self) -> bool {
         self.phase() != RunPhase::Faults
-    }
-
-    /// The compiler removes all questions to servers for other systems.
-    #[inline]
-    pub(super) fn servers(&self) -> Option<&dyn Recovering> {
-        if const { S::PROFILE.has(Feature::Files) } { self.servers.as_deref() } else { None }
     }
 
     #[inline]
@@ -80,7 +67,7 @@ impl<S: System> Core<S> {
             now: self.now,
             overdue_since: course.overdue_since(),
             absent: self.lasting_faults(),
-            damaged: self.servers().map(Recovering::damaged).unwrap_or_default(),
+            damaged: self.deployment().map(Deployment::damaged).unwrap_or_default(),
             has_faults: self.sites.faults > 0,
             is_excused: self.deployment().is_some_and(|it| !it.owes_service()),
         }
@@ -93,7 +80,7 @@ impl<S: System> Core<S> {
             Some(callers) => visit(&**callers),
             None => visit(&self.clients),
         }
-        if let Some(servers) = self.servers() {
+        if let Some(servers) = self.deployment() {
             servers.each_service(&mut |service| visit(service));
         }
     }
@@ -121,7 +108,7 @@ impl<S: System> Core<S> {
 
     /// The times for all phases. They are fixed when the faults end.
     pub(super) fn limits(&self) -> Limits {
-        let (base, is_stated) = self.servers().map_or((self.config.heal_max, false), Recovering::time_to_recover);
+        let (base, is_stated) = self.deployment().map_or((self.config.heal_max, false), Deployment::time_to_recover);
         let patient = base.saturating_mul(self.run_options.patience());
         let longest = match self.deployment() {
             None => patient,
@@ -129,7 +116,8 @@ impl<S: System> Core<S> {
             Some(_) => patient.min((PATIENCE_MAX / self.trace.timing.speed.max(1)).max(base.saturating_mul(2))),
         };
         // Each node but one may let a client time out.
-        let nodes = self.callers.as_ref().filter(|_| self.servers().is_some()).map_or(0, |it| it.settings.nodes.len());
+        let nodes =
+            self.callers.as_ref().filter(|_| self.deployment().is_some()).map_or(0, |it| it.settings.nodes.len());
         Limits {
             base,
             is_stated,
@@ -145,30 +133,10 @@ impl<S: System> Core<S> {
             Some(callers) => callers.begin(&moment),
             None => self.clients.begin(&moment),
         }
-        if let Some(servers) = self.servers() {
+        if let Some(servers) = self.deployment() {
             servers.each_service(&mut |service| service.begin(&moment));
         }
         self.wake_deployment();
-    }
-
-    /// Gives the present phase its usual time from now on. No system can serve while a fault still delays it.
-    pub(super) fn start_deadline(&mut self) {
-        let mut deadline = self.recovery.course.usual_deadline(self.now);
-        deadline.extend(Reason::Delay, self.delayed_until().saturating_sub(self.now));
-        self.set_deadline(deadline);
-    }
-
-    pub(super) fn set_deadline(&mut self, deadline: Deadline) {
-        self.recovery.course.set_deadline(deadline);
-        self.queue_end();
-    }
-
-    /// Before the heal phase, the checks for convergence notice the deadline.
-    fn queue_end(&mut self) {
-        let is_polled = matches!(self.phase(), RunPhase::AwaitQuorum | RunPhase::Failover { .. });
-        if let Some(end) = self.recovery.course.end().filter(|_| !is_polled) {
-            self.queue.push(end.max(self.now), Event::End);
-        }
     }
 
     /// The run has nothing more to show.
@@ -187,19 +155,8 @@ impl<S: System> Core<S> {
 
     /// The heal phase has begun. With `has_time_left`, it goes on with the deadline of the last phase.
     pub(super) fn limit_heal_phase(&mut self, has_time_left: bool) {
-        // A cluster that owes no progress needs only the time for the lies to take effect.
-        let share = if self.tests_hardening() { 16 } else { 1 };
-        let usual = self.config.heal_max + self.recovery.course.allowed();
-        self.queue.push(self.now + usual / share / 2, Event::Stop);
-        if has_time_left {
-            self.queue_end();
-        } else if self.servers().is_some() {
-            self.start_deadline();
-        } else if share > 1 {
-            self.set_deadline(Deadline::new(self.now, usual / share));
-        } else {
-            self.set_deadline(self.recovery.course.usual_deadline(self.now));
-        }
+        self.queue.push(self.now + self.time_to_heal() / 2, Event::Stop);
+        if has_time_left { self.queue_end() } else { self.start_deadline() }
     }
 
     /// Looks whether the present phase is complete, and begins the next one if so. Returns whether the run is over.
@@ -228,7 +185,7 @@ impl<S: System> Core<S> {
         self.callers.iter_mut().for_each(|callers| callers.calm = Some((self.now, end)));
         self.begin_services();
         self.queue.push(end, Event::FinalReads);
-        self.set_deadline(self.recovery.course.usual_deadline(end));
+        self.start_deadline();
         false
     }
 
@@ -236,7 +193,7 @@ impl<S: System> Core<S> {
     pub(super) fn begin_final_reads(&mut self) {
         self.recovery.course.enter(RunPhase::FinalReads, self.now);
         self.begin_services();
-        self.enter(Period::Final);
+        self.tell_deployment();
         (0..self.clients().0).for_each(|id| self.think(ClientId(id)));
     }
 
@@ -251,7 +208,7 @@ impl<S: System> Core<S> {
             self.queue_end();
             return true;
         }
-        if self.servers().is_none() {
+        if self.deployment().is_none() {
             return false;
         }
         let open = self.open_at(&self.moment());
@@ -281,7 +238,7 @@ impl<S: System> Core<S> {
             let Timing { timers, speed, .. } = &self.trace.timing;
             let longest = timers.iter().map(|it| Time::from(*it) * SECOND).rfind(|span| *span <= PATIENCE_MAX);
             wanted.extend(longest.map(|span| (Reason::Timer, span / speed)));
-        } else if self.servers().is_some() && !moment.phase.is_failover() {
+        } else if self.deployment().is_some() && !moment.phase.is_failover() {
             // A short `recovery` limits the outage, and not the clients' share of the workload.
             wanted.push((Reason::Work(0), self.config.heal_max.saturating_sub(self.limits().base)));
         }
@@ -294,7 +251,7 @@ impl<S: System> Core<S> {
             Some(Lateness::Late) if !moment.is_excused => self.hold_lateness(open, &before),
             _ => {}
         }
-        if let Some(servers) = self.servers() {
+        if let Some(servers) = self.deployment() {
             servers.each_service(&mut |service| service.got_time(reason));
         }
         self.wake_deployment();
@@ -353,7 +310,7 @@ impl<S: System> Core<S> {
 
     fn deadline_in_words(&self) -> String {
         let course = &self.recovery.course;
-        let source = match self.servers() {
+        let source = match self.deployment() {
             None => "`heal_max`",
             Some(_) if course.is_stated() => "`recovery`",
             Some(_) => "the default `recovery`",

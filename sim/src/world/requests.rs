@@ -20,10 +20,11 @@ use crate::world::core::Core;
 use crate::world::event::{Event, Said};
 use crate::world::system::System;
 
-impl<S: System> Core<S> {
+impl Core {
     /// The `WORKLOAD` of a system that reports no commits.
-    pub(super) const BLACK_BOX: Option<OwnWorkload> =
-        if S::PROFILE.misses(Feature::Commits) { S::WORKLOAD } else { None };
+    pub(super) fn black_box(&self) -> Option<OwnWorkload> {
+        self.system.workload.filter(|_| self.system.profile.misses(Feature::Commits))
+    }
 
     /// A client that waits for no reply pauses before its next request.
     pub(crate) fn think(&mut self, client: ClientId) {
@@ -66,7 +67,7 @@ impl<S: System> Core<S> {
         let what = match operation {
             Some(operation) => {
                 self.service.asked(id, self.now);
-                if let Some(workload) = Self::BLACK_BOX {
+                if let Some(workload) = self.black_box() {
                     self.coverage.call_begins(id, self.clients.primary(id), workload.footprint(&operation.kind, None));
                 }
                 Observation::Invoked { client: id, session, number, operation }
@@ -175,7 +176,7 @@ impl<S: System> Core<S> {
             to,
         );
         self.observe(Who::Replica(to), Observation::Delivered { from: to, kind: MessageKind::Request });
-        if const { S::PROFILE.family().is_some() } {
+        if self.system.has_family {
             self.checkers.asked(to, &request, self.now, &self.cluster_view);
         }
         Some(request)
@@ -184,12 +185,12 @@ impl<S: System> Core<S> {
     /// A replica sends a reply to a client. A reply to a client that does not exist is dropped and not observed.
     pub(crate) fn reply(&mut self, from: ReplicaId, mut reply: Reply, output: Option<Value>) {
         // A position in a log that is not reported cannot be checked.
-        if const { S::PROFILE.misses(Feature::Commits) } {
+        if self.system.profile.misses(Feature::Commits) {
             reply.answer.position = 0;
         }
         self.replied = from;
         // After a crash in the middle of an event, the reports that lead up to the reply are missing.
-        if const { S::PROFILE.family().is_some() }
+        if self.system.has_family
             && self.effects_left > 0
             && let Some(violation) = self.checkers.replied(from, &reply, (self.now, self.event), &self.cluster_view)
         {
@@ -206,14 +207,7 @@ impl<S: System> Core<S> {
         self.tell(from, client, session, 0, &Event::SessionOver { client, session });
     }
 
-    pub(super) fn tell(
-        &mut self,
-        from: ReplicaId,
-        client: ClientId,
-        session: u32,
-        number: u32,
-        event: &Event<S::Message>,
-    ) {
+    pub(super) fn tell(&mut self, from: ReplicaId, client: ClientId, session: u32, number: u32, event: &Event) {
         if self.has_crashed() {
             return;
         }
@@ -233,14 +227,14 @@ impl<S: System> Core<S> {
     pub(crate) fn reply_arrives(&mut self, reply: &Reply) {
         let Reply { client, session, number, answer, .. } = *reply;
         let request =
-            Self::BLACK_BOX.filter(|_| client.0 < self.clients.len()).and_then(|_| self.clients.waiting(client));
+            self.black_box().filter(|_| client.0 < self.clients.len()).and_then(|_| self.clients.waiting(client));
         let what = match self.clients.accept(reply) {
             Accepted::Nothing => return,
             Accepted::Session(session) => Observation::SessionRegistered { client, session },
             Accepted::Answer => {
                 self.service.answered(client, self.now);
                 if let Some((workload, asked)) =
-                    Self::BLACK_BOX.zip(request.and_then(|it| Operation::decode(&it.payload)))
+                    self.black_box().zip(request.and_then(|it| Operation::decode(&it.payload)))
                 {
                     let footprint = workload.footprint(&asked.kind, Some(answer.value));
                     self.coverage.call_ends(client, Ending::Ok, footprint, &self.cluster_view);

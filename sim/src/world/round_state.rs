@@ -72,7 +72,7 @@ impl Current {
 
 #[derive(Debug, Educe)]
 #[educe(Clone, Default(bound(false)))]
-pub(crate) struct Rounds<M> {
+pub(crate) struct Rounds {
     /// Whether the plan has rounds, and the heal phase has not begun.
     pub are_running: bool,
     /// The index from which the next action is looked for.
@@ -81,7 +81,7 @@ pub(crate) struct Rounds<M> {
     pub current: Option<Current>,
     pub stops: Stops,
     /// The events that rounds have held, each with its time, the oldest first.
-    pub held: Vec<(Time, Event<M>)>,
+    pub held: Vec<(Time, Event)>,
     /// How many of them are messages.
     pub held_messages: usize,
     /// What happened in the last event.
@@ -96,7 +96,7 @@ pub(crate) struct Rounds<M> {
     pub facts: Vec<FactsAt>,
 }
 
-impl<M> Rounds<M> {
+impl Rounds {
     /// A replica crashes with unsynced writes in these zones. Its disk runs again, so that it can restart.
     pub fn crashes(&mut self, id: ReplicaId, unsynced: u8) {
         self.fact_finder.crashes(id, unsynced);

@@ -8,7 +8,7 @@ use crate::protocol::profile::Feature;
 use crate::world::core::Core;
 use crate::world::system::System;
 
-impl<S: System> Core<S> {
+impl Core {
     /// Whether the others owe their service while these replicas stay away.
     pub(super) fn may_lose(&self, away: ReplicaSet) -> bool {
         if let Some(deployment) = self.deployment() {
@@ -20,12 +20,12 @@ impl<S: System> Core<S> {
             let state = &view.replicas[id.index()];
             let is_running = state.up && state.status != Status::Recovering;
             // A replica without a disk recovers from a quorum of others.
-            (is_running || S::crashes_max(cluster) >= cluster.replicas)
+            (is_running || (self.system.crashes_max)(cluster) >= cluster.replicas)
                 && (view.configurations.is_empty() || is_running && state.commit >= view.decided.op)
-                && (!S::FOUNDED || core.has(ReplicaId(0)) || state.commit > 0)
+                && (!self.system.founded || core.has(ReplicaId(0)) || state.commit > 0)
         };
         let is_settled = view.asked.is_empty() && !view.decided.is_joint() && !view.has_open_change();
-        let is_quorum = if S::PROFILE.has(Feature::Bft) {
+        let is_quorum = if self.system.profile.has(Feature::Bft) {
             self.bears(away)
         } else {
             lacking(cluster, &view.decided, core, cluster.replication_quorum.max(cluster.view_change_quorum)).is_none()

@@ -1,5 +1,6 @@
 //! The trait that a system under test implements, and `Env`, the replica's interface to everything else.
 
+use std::marker::PhantomData;
 use std::ops::Range;
 
 use serde::Serialize;
@@ -23,6 +24,7 @@ use crate::protocol::options::Options;
 use crate::protocol::profile::{Feature, Profile};
 use crate::world::case::Case;
 use crate::world::core::Core;
+use crate::world::erased::Message;
 use crate::world::event::Said;
 
 /// A planted bug. It is a runtime switch, off by default.
@@ -309,10 +311,15 @@ pub trait System: Sized + 'static {
 /// The interface of a replica to the world.
 pub struct Env<'a, S: System> {
     pub(crate) id: ReplicaId,
-    pub(crate) core: &'a mut Core<S>,
+    pub(crate) core: &'a mut Core,
+    system: PhantomData<fn(S)>,
 }
 
-impl<S: System> Env<'_, S> {
+impl<'a, S: System> Env<'a, S> {
+    pub(super) fn new(id: ReplicaId, core: &'a mut Core) -> Self {
+        Env { id, core, system: PhantomData }
+    }
+
     /// The replica's wall clock, with its offset, drift and steps.
     pub fn wall_clock(&self) -> Time {
         self.core.wall_clock(self.id)
@@ -348,11 +355,12 @@ impl<S: System> Env<'_, S> {
 
     /// Sends a message to another replica.
     pub fn send(&mut self, to: ReplicaId, message: S::Message) {
-        self.core.send(self.id, to, message);
+        self.core.send(self.id, to, Message::of::<S>(message));
     }
 
     /// Sends a message to all other replicas, lowest first.
     pub fn broadcast(&mut self, message: &S::Message) {
+        let message = Message::of::<S>(message.clone());
         for to in 0..self.core.replicas() {
             if to != self.id.0 {
                 self.core.send(self.id, ReplicaId(to), message.clone());

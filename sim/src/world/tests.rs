@@ -183,7 +183,7 @@ fn replica(id: u8) -> Target {
 fn run(case: &Case) -> (Vec<Seen>, Vec<Line>, Outcome) {
     panics::silence();
     NOTES.take();
-    let mut world = World::<Toy>::new();
+    let mut world = World::of::<Toy>();
     let outcome = world.run(case, RunOptions::RECORDED);
     let notes = NOTES.take();
     let digest = world.run(case, RunOptions::PLAIN).digest;
@@ -193,7 +193,7 @@ fn run(case: &Case) -> (Vec<Seen>, Vec<Line>, Outcome) {
 }
 
 fn world_trace(case: &Case) -> Vec<Seen> {
-    let mut world = World::<Toy>::new();
+    let mut world = World::of::<Toy>();
     world.run(case, RunOptions::RECORDED);
     NOTES.take();
     world.trace().recorded().to_vec()
@@ -469,7 +469,7 @@ fn a_panic_of_a_correct_replica_is_a_violation_and_of_a_liar_is_not() {
     let honest = Case { liars: ReplicaSet::default(), ..case.clone() };
     let Verdict::Violated(violation) = run(&honest).2.verdict else { panic!("not found") };
     let first = culprit(violation);
-    let mut world = World::<Toy>::new();
+    let mut world = World::of::<Toy>();
     let mut cut_off = |case: &Case| (world.run(case, RunOptions::PLAIN), world.trace().cut_off().map(|why| why.kind));
     assert_eq!(cut_off(&honest).1, None);
     let ignoring = Case { checks: crate::invariants::check_filter::CheckFilter::of(["no_panic"]), ..honest };
@@ -534,7 +534,7 @@ fn a_history_with_too_many_orders_is_no_pass() {
         let workload = &mut case.config.workload;
         (workload.clients, workload.requests) = (clients, 2 * u32::from(clients));
         (workload.think_min, workload.think_max) = (0, 0);
-        World::<Register>::new().run(&case, RunOptions::PLAIN).verdict
+        World::of::<Register>().run(&case, RunOptions::PLAIN).verdict
     };
     assert_eq!(verdict(3), Verdict::Passed);
     let crowded = verdict(40);
@@ -546,7 +546,7 @@ fn a_runaway_cluster_is_stopped() {
     let mut case = case(&[]);
     case.bugs = vec!["spins".to_owned()];
     panics::silence();
-    let outcome = World::<Toy>::new().run(&case, RunOptions::PLAIN);
+    let outcome = World::of::<Toy>().run(&case, RunOptions::PLAIN);
     NOTES.take();
     let Verdict::Violated(violation) = outcome.verdict else { panic!("not stopped") };
     assert_eq!((violation.invariant, violation.rule), ("resource_limits", "too many events"));
@@ -566,7 +566,7 @@ fn every_message_and_every_action_has_its_fate_told() {
         at(5_000, ActionKind::Pause { target: replica(0), duration: second }),
     ];
     let case = case(&actions);
-    let mut world = World::<Toy>::new();
+    let mut world = World::of::<Toy>();
     world.run(&case, RunOptions::RECORDED);
     NOTES.take();
     let (seen, outcomes) = (world.trace().recorded(), world.outcomes());
@@ -628,7 +628,7 @@ fn every_message_and_every_action_has_its_fate_told() {
 fn a_run_pauses_once_before_the_event_and_then_goes_on() {
     thread_local!(static PAUSED: RefCell<Vec<usize>> = const { RefCell::new(Vec::new()) });
     let noted = || NOTES.with_borrow(Vec::len);
-    let mut world = World::<Toy>::new();
+    let mut world = World::of::<Toy>();
     let (usual, all) = (world.run(&case(&[]), RunOptions::PLAIN), noted());
     for event in [1, 40] {
         world.pause_before(event, || PAUSED.with_borrow_mut(|paused| paused.push(NOTES.with_borrow(Vec::len))));

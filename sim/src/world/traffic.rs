@@ -79,7 +79,7 @@ pub(super) fn events_of(actions: &[Action]) -> u64 {
     actions.iter().map(events).sum()
 }
 
-impl<S: System> Core<S> {
+impl Core {
     pub(super) fn change_traffic(&mut self, named: ActionKind, target: ReplicaId) -> Result<Effect, (Who, SkipReason)> {
         let Some(callers) = &mut self.callers else { return Err((Who::World, SkipReason::NotAllowed)) };
         match named {

@@ -13,7 +13,7 @@ use crate::protocol::observation::{Observation, Seen};
 use crate::world::core::Core;
 use crate::world::system::System;
 
-impl<S: System> Core<S> {
+impl Core {
     /// `None` for a run that has neither a history nor a witness.
     #[cold]
     pub(super) fn transcript(&self) -> Option<Transcript> {
@@ -23,7 +23,7 @@ impl<S: System> Core<S> {
         if let Some(recorder) = self.callers.as_deref().and_then(Callers::recorder) {
             return Some(Transcript { calm, ..recorder.transcript(witness) });
         }
-        if let Some(workload) = Self::BLACK_BOX {
+        if let Some(workload) = self.black_box() {
             let rule = self.violation.as_ref().map(|violation| diagnosis::split(violation.rule).0);
             return Some(of_observations(workload, self.trace.recorded(), rule, witness));
         }

@@ -15,21 +15,22 @@ use crate::observers::notes::PacketLabel;
 use crate::protocol::lie::{Field, How, LieClass};
 use crate::protocol::observation::{DropReason, MessageKind, Observation, Who};
 use crate::world::core::{Core, Mishap};
+use crate::world::erased::Message;
 use crate::world::event::Event;
 use crate::world::system::System;
 
-impl<S: System> Core<S> {
+impl Core {
     /// A replica sends a message. A message to a replica that does not exist is dropped and not observed.
-    pub(crate) fn send(&mut self, from: ReplicaId, to: ReplicaId, message: S::Message) {
+    pub(crate) fn send(&mut self, from: ReplicaId, to: ReplicaId, message: Message) {
         if to.0 >= self.replicas() || self.has_crashed() || !self.twin_reaches(from, to) {
             return;
         }
-        let kind = S::kind(&message);
+        let kind = message.kind();
         if self.liars.has(from) {
             self.lie(from, to, kind, &message);
         } else {
             if self.printed.is_some()
-                && let Some(words) = S::describe_message(&message)
+                && let Some(words) = message.describe()
             {
                 let label = PacketLabel { part: None, channel: "message".into(), words: format!("`{words}`") };
                 self.trace.label_packet((self.now, self.event), from, label);
@@ -40,7 +41,7 @@ impl<S: System> Core<S> {
 
     /// A liar sends a message. All of its lies that apply to the message change it, one after the other.
     #[cold]
-    fn lie(&mut self, from: ReplicaId, to: ReplicaId, kind: MessageKind, message: &S::Message) {
+    fn lie(&mut self, from: ReplicaId, to: ReplicaId, kind: MessageKind, message: &Message) {
         let (mut instead, mut second) = (message.clone(), None);
         let (mut copies, mut silent, mut next) = (1, false, 0);
         let mut told = std::mem::take(&mut self.told);
@@ -56,7 +57,7 @@ impl<S: System> Core<S> {
                 How::Flood
                     if lie.field != Field::Message
                         && let Some(liar) = self.lies.liar(from)
-                        && let Some((changed, class)) = S::tamper(&instead, &lie, liar) =>
+                        && let Some((changed, class)) = instead.tamper(&lie, liar) =>
                 {
                     second = Some(changed);
                     class
@@ -73,7 +74,7 @@ impl<S: System> Core<S> {
                 How::Agree => {
                     let Some(said) = self.lies.claim_of_others(from, kind).cloned() else { continue };
                     let Some(liar) = self.lies.liar(from) else { continue };
-                    let Some(agreed) = S::agree(message, &said.message, liar) else { continue };
+                    let Some(agreed) = message.agree(&said.message, liar) else { continue };
                     instead = agreed;
                     told.clear();
                     told.extend(said.lies.iter().map(|(field, _)| (*field, How::Agree)));
@@ -81,7 +82,7 @@ impl<S: System> Core<S> {
                 }
                 _ => {
                     let Some(liar) = self.lies.liar(from) else { continue };
-                    let Some((changed, class)) = S::tamper(&instead, &lie, liar) else { continue };
+                    let Some((changed, class)) = instead.tamper(&lie, liar) else { continue };
                     instead = changed;
                     class
                 }
@@ -99,7 +100,7 @@ impl<S: System> Core<S> {
         told.extend(falsified.told.iter().map(|_| (Field::Message, How::Forge)));
         silent |= falsified.is_withheld;
         // Another variant is another kind.
-        let kind = if falsified.told.is_empty() { kind } else { S::kind(&instead) };
+        let kind = if falsified.told.is_empty() { kind } else { instead.kind() };
         if !silent {
             self.lies.claims(from, kind, &told, &instead);
         }
@@ -125,18 +126,11 @@ impl<S: System> Core<S> {
     }
 
     /// Sends a message over the network, so much too late. Returns its number.
-    fn transmit(
-        &mut self,
-        from: ReplicaId,
-        to: ReplicaId,
-        kind: MessageKind,
-        mut message: S::Message,
-        late: Time,
-    ) -> u32 {
+    fn transmit(&mut self, from: ReplicaId, to: ReplicaId, kind: MessageKind, mut message: Message, late: Time) -> u32 {
         self.observe(Who::Replica(from), Observation::Sent { to, kind });
         let number = self.outcomes.departs(self.trace.recorded().len());
         self.coverage.sent = number + 1;
-        if const { S::PROFILE.family().is_some() } {
+        if self.system.has_family {
             self.checkers.departs((from, to, kind), (self.now, self.event), &self.cluster_view);
         }
         if self.checkers.sent(self.event, self.liars.has(from)) {
@@ -146,7 +140,7 @@ impl<S: System> Core<S> {
         let late = if let Some(Mishap::Late(by)) = mishap { by } else { late };
         let effects = self.faults.effects();
         let leaves = if self.network.is_limited(effects) {
-            self.network.queue(effects, self.now, from, to, S::size(&message))
+            self.network.queue(effects, self.now, from, to, message.size())
         } else {
             Some(self.now)
         };
@@ -184,9 +178,9 @@ impl<S: System> Core<S> {
 
     /// A message is sent that belongs to a long chain of answers.
     #[cold]
-    fn answer_of_many(&mut self, from: ReplicaId, to: ReplicaId, kind: MessageKind, message: &S::Message) {
+    fn answer_of_many(&mut self, from: ReplicaId, to: ReplicaId, kind: MessageKind, message: &Message) {
         self.bytes.clear();
-        S::encode(message, &mut self.bytes);
+        message.encode(&mut self.bytes);
         if self.bytes.is_empty() {
             return;
         }
@@ -200,17 +194,17 @@ impl<S: System> Core<S> {
 
     /// A message is damaged in transit: the receiver decodes another message, or detects the damage and drops it.
     #[cold]
-    fn garble(&mut self, from: ReplicaId, to: ReplicaId, message: &mut S::Message, draw: u64) -> Option<DropReason> {
+    fn garble(&mut self, from: ReplicaId, to: ReplicaId, message: &mut Message, draw: u64) -> Option<DropReason> {
         self.bytes.clear();
-        S::encode(message, &mut self.bytes);
-        debug_assert!(self.comes_back(S::kind(message)), "a sound message is decoded, and encoded to the same bytes");
+        message.encode(&mut self.bytes);
+        debug_assert!(self.comes_back(message.kind()), "a sound message is decoded, and encoded to the same bytes");
         flip_burst(&mut self.bytes, draw);
         // The receiver decodes the message, so a panic is the receiver's.
         let sender = self.running.replace(to);
-        let garbled = S::decode(&self.bytes, self.bugs);
+        let garbled = (self.system.decode)(&self.bytes, self.bugs);
         self.running = sender;
         let Some(garbled) = garbled else { return Some(DropReason::Garbled) };
-        self.observe(Who::Replica(from), Observation::Garbled { to, kind: S::kind(&garbled) });
+        self.observe(Who::Replica(from), Observation::Garbled { to, kind: garbled.kind() });
         *message = garbled;
         None
     }
@@ -219,23 +213,17 @@ impl<S: System> Core<S> {
     fn comes_back(&self, kind: MessageKind) -> bool {
         let mut again = Vec::new();
         self.bytes.is_empty()
-            || S::decode(&self.bytes, self.bugs).is_some_and(|message| {
-                S::encode(&message, &mut again);
-                again == self.bytes && S::kind(&message) == kind
+            || (self.system.decode)(&self.bytes, self.bugs).is_some_and(|message| {
+                message.encode(&mut again);
+                again == self.bytes && message.kind() == kind
             })
     }
 
     /// A message arrives at the receiver's end of the link. Returns it if the replica receives it.
-    pub(crate) fn arrive(
-        &mut self,
-        from: ReplicaId,
-        to: ReplicaId,
-        number: u32,
-        message: S::Message,
-    ) -> Option<S::Message> {
+    pub(crate) fn arrive(&mut self, from: ReplicaId, to: ReplicaId, number: u32, message: Message) -> Option<Message> {
         let effects = self.faults.effects();
         let node = &mut self.nodes[to.index()];
-        let is_stopped = self.rounds.are_running && self.rounds.stops.stop(from, to, S::kind(&message));
+        let is_stopped = self.rounds.are_running && self.rounds.stops.stop(from, to, message.kind());
         let why = if effects.cut[from.index()].has(to) || is_stopped {
             DropReason::Cut
         } else if effects.clogged[from.index()].has(to) {
@@ -245,7 +233,7 @@ impl<S: System> Core<S> {
             node.deferred.push(Event::Deliver { from, to, number, message });
             return None;
         } else if node.up {
-            let kind = S::kind(&message);
+            let kind = message.kind();
             if self.liars.has(from) && !self.liars.has(to) {
                 let event = self.event;
                 self.all_marks().for_each(|marks| marks.lie_delivered(number, event, kind));
@@ -257,14 +245,14 @@ impl<S: System> Core<S> {
             self.coverage.arrives(from, to, number, kind, &self.cluster_view);
             self.outcomes.ends(number, self.trace.recorded().len());
             self.checkers.delivered(number, self.event);
-            if const { S::PROFILE.family().is_some() } {
+            if self.system.has_family {
                 self.checkers.arrives((from, to, kind), number, (self.now, self.event), &self.cluster_view);
             }
             return Some(message);
         } else {
             DropReason::Down
         };
-        let kind = S::kind(&message);
+        let kind = message.kind();
         self.observe(Who::Replica(from), Observation::Dropped { to, kind, why });
         self.outcomes.ends(number, self.trace.recorded().len());
         None

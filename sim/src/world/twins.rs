@@ -16,20 +16,21 @@ use crate::protocol::lie::LieClass;
 use crate::protocol::profile::Feature;
 use crate::world::World;
 use crate::world::core::{Core, Node};
+use crate::world::erased::Replica;
 use crate::world::event::{Event, Split};
 use crate::world::system::System;
 
 /// The second instance of a liar, while it does not run.
-pub(crate) struct Twin<S: System> {
+pub(crate) struct Twin {
     id: ReplicaId,
-    replica: Option<S>,
-    node: Node<S::Message>,
+    replica: Option<Box<dyn Replica>>,
+    node: Node,
 }
 
-impl<S: System> Twin<S> {
+impl Twin {
     /// Copies of these instances; `None` if the system cannot be copied.
-    pub(super) fn copies(twins: &[Twin<S>]) -> Option<Vec<Twin<S>>> {
-        let copy = |Twin { id, replica, node }: &Twin<S>| {
+    pub(super) fn copies(twins: &[Twin]) -> Option<Vec<Twin>> {
+        let copy = |Twin { id, replica, node }: &Twin| {
             let replica = match replica {
                 Some(replica) => Some(replica.copy()?),
                 None => None,
@@ -40,7 +41,7 @@ impl<S: System> Twin<S> {
     }
 }
 
-impl<S: System> World<S> {
+impl World {
     /// Starts or ends the second instances, or changes whom they exchange messages with, as the active faults
     /// say.
     #[inline]
@@ -63,8 +64,10 @@ impl<S: System> World<S> {
             return;
         }
         let mut split = Split { liars: ReplicaSet::default(), side, ios: [0; REPLICAS_MAX], is_twin: false };
-        for id in self.core.lies.liars().take(if S::PROFILE.has(Feature::Bft) { REPLICAS_MAX } else { 1 }) {
-            let (node, replica) = (&self.core.nodes[id.index()], self.replicas[id.index()].as_ref().and_then(S::copy));
+        for id in self.core.lies.liars().take(if self.core.system.profile.has(Feature::Bft) { REPLICAS_MAX } else { 1 })
+        {
+            let (node, replica) =
+                (&self.core.nodes[id.index()], self.replicas[id.index()].as_ref().and_then(|it| it.copy()));
             split.liars.insert(id);
             split.ios[id.index()] = node.device.ios();
             self.twins.push(Twin { id, replica, node: node.twin() });
@@ -100,10 +103,10 @@ impl<S: System> World<S> {
     }
 }
 
-impl<S: System> Core<S> {
+impl Core {
     /// Whether the second instance of a liar has to handle the event.
     #[inline]
-    pub(crate) fn concerns_twin(&self, event: &Event<S::Message>) -> bool {
+    pub(crate) fn concerns_twin(&self, event: &Event) -> bool {
         self.split.is_some_and(|split| split.concerns(event, &self.between_twins))
     }
 

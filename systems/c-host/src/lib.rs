@@ -80,7 +80,7 @@ pub const EXEMPT: &[(&str, &str)] = &[
     ("primary_abdication", "a primary without a quorum steps down after a time of its own, or never"),
 ];
 
-/// A world of [`Library`]. The simulator is compiled for it here.
+/// A world of [`Library`]. Its generic code is compiled here, at the level of this crate.
 pub fn library_world() -> Box<dyn sim::Runner> {
     sim::runner::<Replica<Library>>()
 }

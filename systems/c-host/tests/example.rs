@@ -47,7 +47,7 @@ impl Code for ShipsEarly {
 
 fn run<C: Code>(scenario: &str, seeds: u64) -> Vec<Outcome> {
     let scenario = ScenarioType::from_name(scenario).expect("it exists").create_scenario();
-    let mut world = World::<Replica<C>>::new();
+    let mut world = World::of::<Replica<C>>();
     (0..seeds).map(|seed| world.run(&scenario.random_case(Replica::<C>::NAME, &[], seed), RunOptions::PLAIN)).collect()
 }
 

@@ -16,7 +16,7 @@ const STEPS: &[&str] = &[
 /// Runs so many seeds, and returns the rules that were broken.
 fn broken(scenario: &str, seeds: u64, bugs: &[String], ignored: &[&str]) -> Vec<&'static str> {
     let scenario = ScenarioType::from_name(scenario).expect("it exists").create_scenario();
-    let (mut world, mut again) = (World::<Replica<Raft>>::new(), World::<Replica<Raft>>::new());
+    let (mut world, mut again) = (World::of::<Replica<Raft>>(), World::of::<Replica<Raft>>());
     let mut rules = Vec::new();
     for seed in 0..seeds {
         let mut case = scenario.random_case(Replica::<Raft>::NAME, bugs, seed);
@@ -49,7 +49,7 @@ fn its_known_faults_are_found() {
 /// The violations in so many runs of a scenario file.
 fn broken_by(file: &str, runs: u64) -> Vec<Violation> {
     let scenario = Scenario::from_toml(file).unwrap().of_system::<Replica<Raft>>();
-    let mut world = World::<Replica<Raft>>::new();
+    let mut world = World::of::<Replica<Raft>>();
     let verdicts = (0..runs)
         .map(|seed| world.run(&scenario.random_case(Replica::<Raft>::NAME, &[], seed), RunOptions::PLAIN).verdict);
     verdicts.filter_map(|verdict| if let Verdict::Violated(it) = verdict { Some(it) } else { None }).collect()

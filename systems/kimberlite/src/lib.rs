@@ -62,4 +62,4 @@ pub use hermetic::supported;
 pub use parts::KimberliteParts;
 pub use replica::Kimberlite;
 pub use steps::rules::LOCAL_TO_KERNEL;
-pub use world::{kernel_world, parts_world, world};
+pub use world::{WithParts, kernel_world, parts_world, world};

@@ -40,8 +40,11 @@ pub fn kernel_world() -> Box<dyn Runner> {
     isolated::<Kimberlite, Hermetic<true, true>>()
 }
 
-/// A world of the reference protocol with [`KimberliteParts`].
+/// The reference protocol with [`KimberliteParts`].
+pub type WithParts = Vsr<KimberliteParts>;
+
+/// A world of [`WithParts`].
 #[cfg_attr(feature = "inline-parts", inline)]
 pub fn parts_world() -> Box<dyn Runner> {
-    isolated::<Vsr<KimberliteParts>, Hermetic<false>>()
+    isolated::<WithParts, Hermetic<false>>()
 }

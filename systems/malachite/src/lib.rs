@@ -24,7 +24,7 @@ pub type Malachite = replica::Replica<current::Core>;
 /// Version 0.5.0.
 pub type EarlierMalachite = replica::Replica<earlier::Core>;
 
-/// A world of [`Malachite`]. The simulator is compiled for it here.
+/// A world of [`Malachite`]. Its generic code is compiled here, at the level of this crate.
 pub fn world() -> Box<dyn vopr::Runner> {
     vopr::runner::<Malachite>()
 }

@@ -12,7 +12,7 @@ mod version;
 /// A replica: the library with its host.
 pub type Noraft = host::Host<adapter::Adapter>;
 
-/// A world of [`Noraft`]. The simulator is compiled for it here.
+/// A world of [`Noraft`]. Its generic code is compiled here, at the level of this crate.
 pub fn world() -> Box<dyn sim::Runner> {
     sim::runner::<Noraft>()
 }

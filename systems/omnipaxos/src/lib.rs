@@ -30,12 +30,12 @@ pub type OmniPaxos = vopr::host::Host<adapter::Adapter>;
 /// The same, but every replica has to catch up, which the crate does not promise.
 pub type OmniPaxosStrict = vopr::host::Host<adapter::Adapter<true>>;
 
-/// A world of [`OmniPaxos`]. The simulator is compiled for it here.
+/// A world of [`OmniPaxos`]. Its generic code is compiled here, at the level of this crate.
 pub fn world() -> Box<dyn vopr::Runner> {
     vopr::runner::<OmniPaxos>()
 }
 
-/// A world of [`OmniPaxosStrict`]. The simulator is compiled for it here.
+/// A world of [`OmniPaxosStrict`]. Its generic code is compiled here, at the level of this crate.
 pub fn strict_world() -> Box<dyn vopr::Runner> {
     vopr::runner::<OmniPaxosStrict>()
 }

@@ -43,7 +43,7 @@ pub(crate) enum Record<'a> {
 impl Record<'_> {
     /// The record in bytes.
     pub fn encode(&self) -> Vec<u8> {
-        postcard::to_allocvec(self).expect("a record in memory")
+        postcard::to_vec(self).expect("a record in memory")
     }
 
     /// The record with these bytes, which [`Record::encode`] has made: the disk detects damaged ones.

@@ -25,7 +25,7 @@ const NAME: &str = "openraft";
 /// The version that is used in production.
 pub type OpenRaft = vopr::async_host::Host<node::Node>;
 
-/// A world of [`OpenRaft`]. The simulator is compiled for it here.
+/// A world of [`OpenRaft`]. Its generic code is compiled here, at the level of this crate.
 pub fn world() -> Box<dyn vopr::Runner> {
     vopr::runner::<OpenRaft>()
 }

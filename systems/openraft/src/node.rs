@@ -362,7 +362,7 @@ impl Library for Node {
     }
 
     fn encode(message: &Message, into: &mut Vec<u8>) {
-        into.extend(postcard::to_allocvec(message).expect("a message has a length"));
+        into.extend(postcard::to_vec(message).expect("a message has a length"));
     }
 
     fn decode(bytes: &[u8]) -> Option<Message> {

@@ -51,7 +51,7 @@ fn run(scenario: &str, seed: u64) -> Outcome {
         let when = When::After { watch: Trigger::Appended, replica: None, count: 20, delay: 0 };
         case.actions.push(Action { when, what: ActionKind::Crash { target: Target::Subject, down: MILLISECOND } });
     }
-    hermetic::run(seed, || World::<OpenRaft>::new().run(&case, RunOptions::PLAIN))
+    hermetic::run(seed, || World::of::<OpenRaft>().run(&case, RunOptions::PLAIN))
 }
 
 #[test]

@@ -12,7 +12,7 @@ pub use replica::{Message, PrimaryBackup};
 
 const NAME: &str = "primary-backup";
 
-/// A world of [`PrimaryBackup`]. The simulator is compiled for it here.
+/// A world of [`PrimaryBackup`]. Its generic code is compiled here, at the level of this crate.
 pub fn world() -> Box<dyn vopr::Runner> {
     vopr::runner::<PrimaryBackup>()
 }

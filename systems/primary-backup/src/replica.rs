@@ -110,7 +110,7 @@ impl System for PrimaryBackup {
     type Durable = ();
 
     const NAME: &'static str = crate::NAME;
-    const VERSION: &'static str = env!("CARGO_PKG_VERSION");
+    const VERSION: &'static str = "0.1.0";
     const BUGS: &'static [Bug] = &[
         Bug {
             name: "ship-before-durable",

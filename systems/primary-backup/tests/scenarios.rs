@@ -15,7 +15,7 @@ fn applicable() -> impl Iterator<Item = Scenario> {
 
 #[test]
 fn the_correct_protocol_passes() {
-    let mut world = World::<PrimaryBackup>::new();
+    let mut world = World::of::<PrimaryBackup>();
     let mut count = 0;
     for scenario in applicable() {
         count += 1;
@@ -37,7 +37,7 @@ fn the_correct_protocol_passes() {
 
 /// The first violation that the scenarios of a planted bug show.
 fn violation(bug: &Bug) -> Violation {
-    let mut world = World::<PrimaryBackup>::new();
+    let mut world = World::of::<PrimaryBackup>();
     let scenario = ScenarioType::from_name(bug.scenarios[0]).expect("a scenario").create_scenario();
     let case = |seed| scenario.random_case(PrimaryBackup::NAME, &[bug.name.to_string()], seed);
     let violations = (0..SEEDS).find_map(|seed| match world.run(&case(seed), RunOptions::PLAIN).verdict {
@@ -73,7 +73,7 @@ fn the_systems_own_invariant_judges_its_own_observation() {
 
 #[test]
 fn runs_say_which_properties_they_reached() {
-    let mut world = World::<PrimaryBackup>::new();
+    let mut world = World::of::<PrimaryBackup>();
     let (mut always, mut sometimes, mut slots) = (0, 0, 0);
     for seed in 0..SEEDS {
         let scenario = ScenarioType::CrashDuringCommit.create_scenario();

@@ -52,7 +52,7 @@ impl Held {
     /// Appends an entry. Returns what there is to report.
     pub fn append(&mut self, term: u64, item: Item) -> impl Iterator<Item = Observation> + use<> {
         let parent = self.hash(self.last());
-        let hash = entry_hash(parent, term, &postcard::to_allocvec(&item).expect("memory"));
+        let hash = entry_hash(parent, term, &postcard::to_vec(&item).expect("memory"));
         self.entries.push(Entry { term, hash, item });
         let op = self.last();
         let changed = self.change(op).map(|(old, new)| Observation::ConfigurationAppended { op, old, new });

@@ -13,7 +13,7 @@ mod version;
 /// A replica: the library with its host.
 pub type Raftbare = host::Host<adapter::Adapter>;
 
-/// A world of [`Raftbare`]. The simulator is compiled for it here.
+/// A world of [`Raftbare`]. Its generic code is compiled here, at the level of this crate.
 pub fn world() -> Box<dyn sim::Runner> {
     sim::runner::<Raftbare>()
 }

@@ -48,7 +48,7 @@ pub struct Record {
 
 impl Record {
     pub fn encode(&self) -> Vec<u8> {
-        postcard::to_allocvec(self).expect("memory")
+        postcard::to_vec(self).expect("memory")
     }
 
     pub fn decode(bytes: &[u8]) -> Self {

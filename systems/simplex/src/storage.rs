@@ -50,7 +50,7 @@ impl Store {
 
     /// The future ends when the record and all before it are durable.
     pub fn write(&self, record: Record) -> impl Future<Output = ()> + use<> {
-        let written = self.0.write(postcard::to_allocvec(&record).expect("a record has a length"));
+        let written = self.0.write(postcard::to_vec(&record).expect("a record has a length"));
         self.stored().apply(record);
         written
     }

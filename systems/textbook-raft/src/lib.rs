@@ -18,7 +18,7 @@ pub mod raft;
 /// The system under test.
 pub type TextbookRaft = host::Host<library::Replica>;
 
-/// A world of [`TextbookRaft`]. The simulator is compiled for it here.
+/// A world of [`TextbookRaft`]. Its generic code is compiled here, at the level of this crate.
 // Inlined, it is compiled in the caller, and its edges are not taken for those of this crate.
 #[cfg_attr(vopr_edges, inline)]
 pub fn world() -> Box<dyn sim::Runner> {

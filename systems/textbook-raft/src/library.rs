@@ -51,7 +51,7 @@ impl Replica {
         let Raft { term, vote, log, .. } = &self.raft;
         let (snapshot, entries) = (snapshot.then(|| log.snapshot.clone()), log.from(first, usize::MAX));
         let record = Record { term: *term, vote: vote.map(|vote| vote.0), snapshot, first, entries };
-        postcard::to_allocvec(&record).expect("a vector takes every record")
+        postcard::to_vec(&record).expect("a vector takes every record")
     }
 
     /// Reports that the replica is normal, if it holds an entry of the leader that it follows.
@@ -126,7 +126,7 @@ impl Replica {
 impl Library for Replica {
     type Message = Message;
     const NAME: &'static str = "textbook-raft";
-    const VERSION: &'static str = env!("CARGO_PKG_VERSION");
+    const VERSION: &'static str = "0.1.0";
     const BUGS: &'static [Bug] = BUGS;
     const PROFILE: Profile = Profile::RAFT.with(&[
         Feature::Snapshots,

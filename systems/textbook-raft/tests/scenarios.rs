@@ -10,7 +10,7 @@ const RUNS: u64 = 20;
 
 #[test]
 fn no_invariant_is_broken() {
-    let mut world = World::<TextbookRaft>::new();
+    let mut world = World::of::<TextbookRaft>();
     let (mut applicable, mut broken) = (0, Vec::new());
     for kind in ScenarioType::ALL {
         let scenario = kind.create_scenario().of_system::<TextbookRaft>();
@@ -36,7 +36,7 @@ fn no_invariant_is_broken() {
 /// Those without a scenario have a run, which `systems/tests/findings.rs` replays.
 #[test]
 fn bugs_are_caught_in_their_scenarios() {
-    let mut world = World::<TextbookRaft>::new();
+    let mut world = World::of::<TextbookRaft>();
     let bugs = TextbookRaft::BUGS.iter().filter(|bug| bug.target == "combined" && !bug.scenarios.is_empty());
     let histories: Vec<_> = bugs.filter(|bug| host::BUGS.iter().all(|known| known.name != bug.name)).collect();
     assert_eq!(histories.len(), 19);
@@ -61,7 +61,7 @@ fn bugs_of_a_small_cluster_are_caught_by_random_plans() {
         cluster = { replicas = 4, members = 4, replication_quorum = 3, view_change_quorum = 3, checkpoint_interval = 8 }\n\
         palette = { faults = ['Partition', 'Cut', 'Crash', 'Reconfiguration'] }";
     let scenario = Scenario::from_toml(text).expect("a scenario").of_system::<TextbookRaft>();
-    let mut world = World::<TextbookRaft>::new();
+    let mut world = World::of::<TextbookRaft>();
     for name in ["pre-vote-in-own-term", "no-snapshot-without-entries"] {
         let bug = TextbookRaft::BUGS.iter().find(|bug| bug.name == name).expect("a bug");
         let caught = (0..2_000).any(|seed| {
@@ -100,7 +100,7 @@ timeout = "90ms"
 "#;
     let scenario = Scenario::from_toml(text).expect("a scenario").of_system::<TextbookRaft>();
     for seed in [5_682_559_737_882_431_504, 7_848_209_598_300_273_141] {
-        let verdict = World::<TextbookRaft>::new()
+        let verdict = World::of::<TextbookRaft>()
             .run(&scenario.random_case(TextbookRaft::NAME, &[], seed), RunOptions::PLAIN)
             .verdict;
         assert!(matches!(&verdict, Verdict::Violated(it) if it.seen.contains("overloaded")), "{verdict:?}");

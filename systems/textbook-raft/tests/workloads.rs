@@ -97,7 +97,7 @@ fn a_correct_raft_passes_under_each_workload_and_each_kind_of_client() {
     for name in ["register", "set", "counter", "log", "list-append", "ids"] {
         for no_answer in [NoAnswer::GiveUp, NoAnswer::RepeatToOne, NoAnswer::RepeatToAll] {
             CLIENTS.set((name, no_answer));
-            let (mut world, mut counts) = (World::<S>::new(), [0, 0]);
+            let (mut world, mut counts) = (World::of::<S>(), [0, 0]);
             for scenario in Scenario::all().map(Scenario::of_system::<S>) {
                 for seed in (0..4).filter(|_| scenario.not_applicable::<S>().is_none()) {
                     let verdict = world.run(&scenario.random_case(S::NAME, &[], seed), RunOptions::PLAIN).verdict;
@@ -117,12 +117,12 @@ fn a_library_has_invariants_of_its_own() {
     let case = Scenario::find("baseline").unwrap().of_system::<S>().random_case(S::NAME, &[], 1);
     // One run stays below this limit, and all runs together do not.
     COMMITS_MAX.set(2_000);
-    let mut world = World::<S>::new();
+    let mut world = World::of::<S>();
     assert!(
         (0..30).all(|_| world.run(&case, RunOptions::PLAIN).verdict == Verdict::Passed),
         "each run has a fresh invariant"
     );
     COMMITS_MAX.set(3);
-    let verdict = World::<S>::new().run(&case, RunOptions::PLAIN).verdict;
+    let verdict = World::of::<S>().run(&case, RunOptions::PLAIN).verdict;
     assert!(matches!(&verdict, Verdict::Violated(it) if it.invariant == "few_commits"), "{verdict:?}");
 }

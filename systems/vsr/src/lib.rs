@@ -31,7 +31,7 @@ pub mod storage;
 
 pub use replica::Vsr;
 
-/// A world of [`Vsr`]. The simulator is compiled for it here.
+/// A world of [`Vsr`]. Its generic code is compiled here, at the level of this crate.
 pub fn world() -> Box<dyn sim::Runner> {
     sim::runner::<Vsr>()
 }

@@ -49,7 +49,7 @@ pub enum Own {}
 
 impl Parts for Own {
     const NAME: &'static str = "vsr";
-    const VERSION: &'static str = env!("CARGO_PKG_VERSION");
+    const VERSION: &'static str = "0.1.0";
     type Agreement = Marzullo;
     type Clients = Sessions;
     type Peers = Latencies;

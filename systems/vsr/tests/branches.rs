@@ -26,7 +26,7 @@ fn random_actions(scenario: &Scenario, draw: &mut Draw, count: u64) -> Vec<Actio
 
 #[test]
 fn a_run_that_continues_from_a_snapshot_is_the_whole_run() {
-    let (mut world, mut whole) = (World::<Vsr>::new(), World::<Vsr>::new());
+    let (mut world, mut whole) = (World::of::<Vsr>(), World::of::<Vsr>());
     world.keep_snapshots(4, usize::MAX);
     let (mut runs, mut resumed) = (0, 0);
     for kind in ScenarioType::ALL {
@@ -73,7 +73,7 @@ fn a_run_that_continues_from_a_snapshot_is_the_whole_run() {
 #[test]
 fn the_continuations_of_a_bisection_begin_at_a_snapshot() {
     let scenario = ScenarioType::Combined.create_scenario().of_system::<Vsr>();
-    let (mut world, mut whole) = (World::<Vsr>::new(), World::<Vsr>::new());
+    let (mut world, mut whole) = (World::of::<Vsr>(), World::of::<Vsr>());
     world.keep_snapshots(2, usize::MAX);
     for seed in 0..plans() {
         let case = scenario.random_case("vsr", &[], seed.into());
@@ -103,7 +103,7 @@ fn actions_behind_a_branch_wait_for_it() {
     let at = scenario.config.heal_at / 4;
     let branch = Action { when: When::At(at), what: ActionKind::Branch { draws: 0 } };
     let mut digests = [vec![branch, crash(at)], vec![branch, crash(0)]].map(|actions| {
-        let mut world = World::<Vsr>::new();
+        let mut world = World::of::<Vsr>();
         world.run(&case(&scenario, 1, &actions), RunOptions::PLAIN).digest
     });
     digests.sort_unstable();
@@ -115,7 +115,7 @@ fn actions_behind_a_branch_wait_for_it() {
 fn a_run_with_many_branches_does_not_displace_the_snapshot_of_another() {
     let scenario = ScenarioType::Baseline.create_scenario().of_system::<Vsr>();
     let branches = [1, 2, 3].map(|at| Action { when: When::At(at), what: ActionKind::Branch { draws: 1 } });
-    let mut world = World::<Vsr>::new();
+    let mut world = World::of::<Vsr>();
     world.keep_snapshots(2, usize::MAX);
     for seed in [1, 2, 1] {
         world.run(&case(&scenario, seed, &branches), RunOptions::PLAIN);
@@ -130,7 +130,7 @@ fn snapshots_are_bounded_in_bytes() {
     let branch = Action { when: When::At(400 * MILLISECOND), what: ActionKind::Branch { draws: 1 } };
     // Whether the last of these runs continues from a snapshot.
     let resumes = |request_bytes, bytes_max, seeds: &[u32]| {
-        let mut world = World::<Vsr>::new();
+        let mut world = World::of::<Vsr>();
         world.keep_snapshots(16, bytes_max);
         for seed in seeds {
             let mut case = case(&scenario, *seed, &[branch]);
@@ -150,7 +150,7 @@ fn snapshots_are_bounded_in_bytes() {
 
 #[test]
 fn an_early_heal_phase_ends_the_workload_and_is_no_violation_in_any_scenario() {
-    let mut world = World::<Vsr>::new();
+    let mut world = World::of::<Vsr>();
     for kind in ScenarioType::ALL {
         let scenario = kind.create_scenario().of_system::<Vsr>();
         for seed in 0..plans() {

@@ -64,7 +64,7 @@ fn with_scrubber() -> Cluster {
 /// Requires that each run passes, and that some have an observation that `is_reached` accepts.
 #[track_caller]
 fn passes(config: &Config, actions: &[Action], is_reached: impl Fn(Observation) -> bool) {
-    let mut world = World::<Vsr>::new();
+    let mut world = World::of::<Vsr>();
     let mut was_reached = false;
     for seed in 1..=RUNS {
         let case = Case {
@@ -90,7 +90,7 @@ fn is_damage(what: Observation) -> bool {
 
 #[test]
 fn a_primary_at_which_nothing_waits_follows_the_votes_for_a_later_view() {
-    let (file, mut world) = (include_str!("left-behind-primary.toml"), World::<Vsr>::new());
+    let (file, mut world) = (include_str!("left-behind-primary.toml"), World::of::<Vsr>());
     let without = |key: &str| file.replace(&format!("\n{key}"), "\n#");
     for text in [file.into(), without("sessions_max"), without("commit_stall_timeout")] {
         let scenario = Scenario::from_toml(&text).expect("a scenario");

@@ -13,7 +13,7 @@ use vsr::Vsr;
 const SEEDS: u32 = 60;
 
 /// What happened before the faults ended, without the words of the world about the fault itself.
-fn happened(world: &mut World<Vsr>, scenario: &Scenario, seed: u32, action: Option<Action>) -> Vec<Seen> {
+fn happened(world: &mut World, scenario: &Scenario, seed: u32, action: Option<Action>) -> Vec<Seen> {
     let mut case = scenario.planned_case("vsr", &[], &Plan { bare: true, seed, ..Plan::default() });
     case.actions.extend(action);
     world.run(&case, RunOptions::RECORDED);
@@ -36,7 +36,7 @@ fn draw(fault: Fault, scenario: &Scenario, seed: u32) -> Action {
     }
 }
 
-fn changes_a_run(fault: Fault, world: &mut World<Vsr>) -> bool {
+fn changes_a_run(fault: Fault, world: &mut World) -> bool {
     let all = ScenarioType::ALL.iter().map(|kind| kind.create_scenario()).chain(Scenario::attacks().take(1));
     let allowed: Vec<_> = all
         .map(Scenario::of_system::<Vsr>)
@@ -57,7 +57,7 @@ fn changes_a_run(fault: Fault, world: &mut World<Vsr>) -> bool {
 
 #[test]
 fn every_fault_changes_some_run() {
-    let mut world = World::<Vsr>::new();
+    let mut world = World::of::<Vsr>();
     let mut faults: BTreeSet<Fault> = each_kind(0).map(|kind| kind.fault()).collect();
     // These order a plan, and no palette has them (`branches.rs`).
     faults.retain(|fault| !matches!(fault, Fault::Branch | Fault::Heal));

@@ -19,7 +19,7 @@ const NEVER_TOLD: [LieRule; 2] =
     [(MessageKind::StartView, Field::Tail, How::Forge), (MessageKind::Repair, Field::Tail, How::Forge)];
 
 /// Whether a liar tells this lie in some run of these scenarios.
-fn is_told((kind, field, how): LieRule, world: &mut World<Vsr>) -> bool {
+fn is_told((kind, field, how): LieRule, world: &mut World) -> bool {
     let lie = Lie { kind, field, how, amount: 1, to: None, count: u8::MAX };
     let all = ScenarioType::ALL.iter().map(|kind| kind.create_scenario());
     let allowed: Vec<_> = all.filter(|scenario| scenario.palette.lies.contains(&(kind, field, how))).collect();
@@ -40,7 +40,7 @@ fn is_told((kind, field, how): LieRule, world: &mut World<Vsr>) -> bool {
 
 #[test]
 fn every_lie_of_a_palette_is_told() {
-    let mut world = World::<Vsr>::new();
+    let mut world = World::of::<Vsr>();
     let palettes = ScenarioType::ALL.iter().map(|kind| kind.create_scenario().palette);
     let rules: BTreeSet<LieRule> = palettes.flat_map(|palette| palette.lies.iter().copied()).collect();
     let rules = rules.into_iter().filter(|rule| !NEVER_TOLD.contains(rule));
@@ -61,7 +61,7 @@ fn a_liar_that_leads_in_silence_is_replaced() {
     let mut case = ScenarioType::ByzantineCommitDesync.create_scenario().random_case("vsr", &[], 0);
     (case.liars, case.marks) = (ReplicaSet(1), Vec::new());
     case.actions = (0..6).flat_map(|half| silence(half * SECOND / 2)).collect();
-    let mut world = World::<Vsr>::new();
+    let mut world = World::of::<Vsr>();
     assert_eq!(world.run(&case, RunOptions::PLAIN).verdict, Verdict::Passed);
     case.bugs.push("commit-stall-ignored".to_owned());
     let verdict = world.run(&case, RunOptions::PLAIN).verdict;
@@ -75,7 +75,7 @@ fn a_primary_with_a_twin_gives_different_entries_to_different_replicas() {
     (case.liars, case.marks) = (ReplicaSet(1), Vec::new());
     let what = ActionKind::Twins { side: ReplicaSet(0b1110), duration: SECOND };
     case.actions = vec![Action { when: When::At(SECOND / 10), what }];
-    let mut world = World::<Vsr>::new();
+    let mut world = World::of::<Vsr>();
     assert_eq!(world.run(&case, RunOptions::RECORDED).verdict, Verdict::Passed);
     let mut first = BTreeMap::new();
     let appended = world.trace().recorded().iter().filter_map(|seen| match seen.what {
@@ -93,7 +93,7 @@ fn a_certificate_with_a_damaged_signature_proves_nothing() {
     let mut case = ScenarioType::ByzantineCommitDesync.create_scenario().random_case("vsr", &[], 0);
     (case.liars, case.marks) = (ReplicaSet(1), Vec::new());
     case.actions = vec![Action { when: When::At(0), what: ActionKind::Lie(lie) }];
-    let mut world = World::<Vsr>::new();
+    let mut world = World::of::<Vsr>();
     assert_eq!(world.run(&case, RunOptions::PLAIN).verdict, Verdict::Passed);
     case.bugs.push("certificate-unchecked".to_owned());
     let verdict = world.run(&case, RunOptions::PLAIN).verdict;

@@ -28,9 +28,9 @@ fn a_log_that_no_view_change_can_send_is_not_applicable() {
     {
         let case = late_view_change(kind, fits);
         assert_eq!(<Vsr>::not_applicable(&case), None);
-        assert_eq!(World::<Vsr>::new().run(&case, RunOptions::PLAIN).verdict, Verdict::Passed);
+        assert_eq!(World::of::<Vsr>().run(&case, RunOptions::PLAIN).verdict, Verdict::Passed);
         let case = late_view_change(kind, too_many);
         assert!(<Vsr>::not_applicable(&case).is_some());
-        assert!(matches!(World::<Vsr>::new().run(&case, RunOptions::PLAIN).verdict, Verdict::Violated(_)), "{kind:?}");
+        assert!(matches!(World::of::<Vsr>().run(&case, RunOptions::PLAIN).verdict, Verdict::Violated(_)), "{kind:?}");
     }
 }

@@ -15,7 +15,7 @@ const RUNS: u64 = 40;
 fn violations(bugs: &[&str]) -> Vec<Violation> {
     let at = |ms: u64, what| Action { when: When::At(ms * MILLISECOND), what };
     let replica = |id| Target::Replica(ReplicaId(id));
-    let mut world = World::<Vsr>::new();
+    let mut world = World::of::<Vsr>();
     let mut violations = Vec::new();
     for seed in 1..=RUNS {
         let mut config = Config::default();

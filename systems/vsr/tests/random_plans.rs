@@ -34,7 +34,7 @@ fn config(replicas: u8, quorum: u8, byzantine: u8) -> Config {
 }
 
 fn check(config: &Config, seeds: std::ops::Range<u64>) {
-    let mut world = World::<Vsr>::new();
+    let mut world = World::of::<Vsr>();
     for seed in seeds {
         let liars = if config.cluster.byzantine > 0 { 1 << (seed % u64::from(config.cluster.replicas)) } else { 0 };
         let case = Case {

@@ -28,7 +28,7 @@ fn run(replicas: u8, members: u8, actions: Vec<Action>) -> Vec<Seen> {
         marks: Vec::new(),
         ..Case::default()
     };
-    let mut world = World::<Vsr>::new();
+    let mut world = World::of::<Vsr>();
     let outcome = world.run(&case, RunOptions::RECORDED);
     assert_eq!(outcome.verdict, Verdict::Passed);
     world.trace().recorded().to_vec()

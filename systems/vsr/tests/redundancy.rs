@@ -8,7 +8,7 @@ use vsr::Vsr;
 fn a_superblock_in_one_copy_is_caught_without_a_fault() {
     let mut case = ScenarioType::Baseline.create_scenario().random_case("vsr", &[], 0);
     case.actions.clear();
-    let mut world = World::<Vsr>::new();
+    let mut world = World::of::<Vsr>();
     assert_eq!(world.run(&case, RunOptions::PLAIN).verdict, Verdict::Passed);
     case.bugs.push("superblock-single-copy".to_owned());
     let verdict = world.run(&case, RunOptions::PLAIN).verdict;

@@ -11,7 +11,7 @@ use vsr::Vsr;
 /// Runs these cases of every scenario, seed by seed, so that a fault which one scenario shows is found soon. Returns the share
 /// of vacuous runs in percent, for each scenario.
 fn run(seeds: u64, case: impl Fn(&Scenario, u64) -> Case) -> Vec<(&'static str, u64)> {
-    let mut world = World::<Vsr>::new();
+    let mut world = World::of::<Vsr>();
     let scenarios: Vec<_> = ScenarioType::ALL.iter().map(|kind| kind.create_scenario().of_system::<Vsr>()).collect();
     let mut vacuous = vec![0; scenarios.len()];
     for seed in 1..=seeds {

@@ -11,7 +11,7 @@ use vsr::Vsr;
 /// Requests per second, and the median latency, the 99th percentile and the median longest outage in milliseconds.
 fn service(name: &str) -> String {
     let scenario = ScenarioType::from_name(name).expect("a scenario").create_scenario();
-    let (mut world, mut service) = (World::<Vsr>::new(), Service::default());
+    let (mut world, mut service) = (World::of::<Vsr>(), Service::default());
     for seed in 0..200 {
         service.merge(&world.run(&scenario.random_case("vsr", &[], seed), RunOptions::PLAIN).service);
     }

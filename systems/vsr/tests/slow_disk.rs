@@ -8,7 +8,7 @@ use vsr::Vsr;
 /// In how many of 100 runs the bug is found, with the faults of the scenario or without any.
 fn found(bare: bool) -> usize {
     let scenario = ScenarioType::GrayFailureSlowDisk.create_scenario();
-    let mut world = World::<Vsr>::new();
+    let mut world = World::of::<Vsr>();
     let mut violated = |seed| {
         let plan = Plan { bare, seed, ..Plan::default() };
         let case = scenario.planned_case("vsr", &["slow-sync-trusted".to_string()], &plan);

@@ -5,7 +5,7 @@
 mod replica;
 mod scripts;
 
-engine::fuzz_target!("own", {
+vopr::fuzz_target!("own", {
     scripts::add();
-    engine::entry::fuzz_entry::Setup::of::<replica::Replica>()
+    vopr::FuzzSetup::of::<replica::Replica>()
 });

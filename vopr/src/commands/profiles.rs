@@ -87,7 +87,7 @@ incremental = true
 pub(crate) fn of_kimberlite() -> String {
     let lines = "# For a debugger and for backtraces.\nkimberlite-vsr.debug = \"line-tables-only\"\n";
     let servers = "# With 0, the first build is minutes shorter, and the server makes about half as many runs.\n\
-                   vopr-door.opt-level = 1\n";
+                   vopr-servers.opt-level = 1\n";
     format!("{WHY}{}{lines}{servers}", packages("release", &FOR_KIMBERLITE))
 }
 

@@ -21,7 +21,7 @@ use engine::cases::violation::Violation;
 use engine::execute::tally::Tally;
 use engine::search::fuzzing::campaign::{Campaign, Summary};
 use engine::stored::kmb::Failure;
-use engine::systems::SYSTEMS;
+use engine::systems::REFERENCE;
 use engine::systems::Wording;
 
 /// The outcome of a part.
@@ -117,7 +117,7 @@ impl Results<'_> {
 
     /// A line that says so if the runs did not test the user's code; otherwise empty.
     pub fn whose_code(&self) -> &'static str {
-        if self.system.0 == SYSTEMS[0].name {
+        if self.system.0 == REFERENCE.name {
             "This tested vopr's reference protocol, not your code: --system or a vopr.toml names another system.\n"
         } else {
             ""

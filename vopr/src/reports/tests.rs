@@ -85,7 +85,7 @@ fn a_scenario_passes_if_nearly_all_runs_show_what_it_is_for() {
     let verdict = |runs: u64, vacuous: u64, faults: Option<Vec<FaultClass>>| {
         let mut tally = Tally::default();
         (tally.runs, tally.passed, tally.vacuous) = (runs, runs - vacuous, vacuous);
-        let exploration = Exploration { faults, ..Exploration::new(&engine::systems::SYSTEMS[0], 7) };
+        let exploration = Exploration { faults, ..Exploration::new(&engine::systems::REFERENCE, 7) };
         let scenario = scenarios::ScenarioType::ALL[0].create_scenario();
         ScenarioReport::new(&scenario, tally, Duration::ZERO, &exploration, Vec::new()).verdict
     };
@@ -104,7 +104,7 @@ fn a_single_undecided_history_is_named_in_every_report() {
     let mut tally = Tally::default();
     (tally.runs, tally.passed, tally.vacuous) = (100, 99, 1);
     tally.unchecked.add_cut_off(&CutOff::new(CutOffKind::Undecided, ""), Example { seed: 41, digest: 0 });
-    let exploration = Exploration::new(&engine::systems::SYSTEMS[0], 7);
+    let exploration = Exploration::new(&engine::systems::REFERENCE, 7);
     let selection = [scenarios::ScenarioType::ALL[0].create_scenario()];
     let reports = [ScenarioReport::new(&selection[0], tally, Duration::ZERO, &exploration, Vec::new())];
     assert_eq!(reports[0].verdict, ScenarioVerdict::Passed);
@@ -134,7 +134,7 @@ fn the_json_of_a_run_is_pinned() {
         minimized,
     };
     let kind = scenarios::ScenarioType::ALL[0].create_scenario();
-    let exploration = Exploration { coverage: true, ..Exploration::new(&engine::systems::SYSTEMS[0], 7) };
+    let exploration = Exploration { coverage: true, ..Exploration::new(&engine::systems::REFERENCE, 7) };
     let report = ScenarioReport::new(&kind, Tally::default(), Duration::from_millis(500), &exploration, vec![failure]);
     let exploration = Exploration { coverage: false, ..exploration };
     let scenarios = [report, ScenarioReport::not_applicable(&kind, &exploration, "why")];
@@ -155,7 +155,7 @@ fn the_json_of_a_run_is_pinned() {
 
 #[test]
 fn the_json_of_a_campaign_is_pinned() {
-    let system = &engine::systems::SYSTEMS[0];
+    let system = &engine::systems::REFERENCE;
     let campaign = Campaign {
         name: "nightly".to_string(),
         system,

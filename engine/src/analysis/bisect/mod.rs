@@ -187,7 +187,7 @@ mod tests {
     /// A primary that commits with one acknowledgement too few.
     fn failing() -> Case {
         let scenario = ScenarioType::CrashDuringCommit.create_scenario();
-        let mut engine = Engine::new(&crate::systems::SYSTEMS[0]);
+        let mut engine = Engine::new(&crate::systems::REFERENCE);
         let bugs = ["skipped-fsync".to_string()];
         (0..200)
             .map(|seed| scenario.random_case("vsr", &bugs, seed))

@@ -7,7 +7,7 @@ use scenarios::ScenarioType;
 use sim::{Answer, ClientId, Observation, Operation, OperationKind, RunOptions, Seen, Who};
 
 use super::histories::elle;
-use crate::systems::{Engine, SYSTEMS};
+use crate::systems::{Engine, REFERENCE};
 
 /// A transaction that completed: its two lines, and its steps as `[r or w, register, value]`.
 struct Done<'a> {
@@ -81,7 +81,7 @@ fn is_refused(engine: &mut Engine, kind: ScenarioType, bugs: &[String], seed: u6
 
 #[test]
 fn histories_of_the_correct_protocol_have_no_cycle() {
-    let mut engine = Engine::without_coverage(&SYSTEMS[0]);
+    let mut engine = Engine::without_coverage(&REFERENCE);
     for kind in [ScenarioType::Combined, ScenarioType::ClientSessionCrash, ScenarioType::ClientSessionEviction] {
         assert_eq!((0..8).find(|seed| is_refused(&mut engine, kind, &[], *seed)), None, "{kind:?}");
     }
@@ -89,6 +89,6 @@ fn histories_of_the_correct_protocol_have_no_cycle() {
 
 #[test]
 fn a_history_with_a_planted_bug_has_a_cycle() {
-    let (mut engine, bugs) = (Engine::without_coverage(&SYSTEMS[0]), ["session-table-race".to_string()]);
+    let (mut engine, bugs) = (Engine::without_coverage(&REFERENCE), ["session-table-race".to_string()]);
     assert!((0..200).any(|seed| is_refused(&mut engine, ScenarioType::ClientSessionCrash, &bugs, seed)));
 }

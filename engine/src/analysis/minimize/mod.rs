@@ -362,7 +362,7 @@ mod tests {
     /// A case that breaks an invariant and has more actions than it needs.
     fn failing() -> Case {
         let scenario = ScenarioType::CrashDuringCommit.create_scenario();
-        let mut engine = Engine::new(&crate::systems::SYSTEMS[0]);
+        let mut engine = Engine::new(&crate::systems::REFERENCE);
         (0..200)
             .map(|seed| scenario.random_case("vsr", &["skipped-fsync".to_string()], seed))
             .filter(|case| case.actions.len() >= 5)
@@ -379,7 +379,7 @@ mod tests {
     #[test]
     fn the_result_breaks_the_same_rule_and_needs_every_action() {
         let case = failing();
-        let mut engine = Engine::new(&crate::systems::SYSTEMS[0]);
+        let mut engine = Engine::new(&crate::systems::REFERENCE);
         let wanted = broken(&mut engine, &case).expect("it fails");
         for strategy in [Strategy::Delta, Strategy::Binary, Strategy::Linear] {
             let small = minimize(&case, strategy, 1);
@@ -412,7 +412,7 @@ mod tests {
     #[test]
     fn anchored_actions_happen_as_before() {
         let scenario = ScenarioType::SwizzleClogging.create_scenario();
-        let mut engine = Engine::new(&crate::systems::SYSTEMS[0]);
+        let mut engine = Engine::new(&crate::systems::REFERENCE);
         let mut fastened = 0;
         for seed in 0..20 {
             let case = scenario.random_case("vsr", &[], seed);

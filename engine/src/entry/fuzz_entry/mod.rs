@@ -38,39 +38,6 @@ use opening::Opening;
 use setup::Settings;
 pub use setup::Setup;
 
-/// Defines a fuzz target for cargo-fuzz: `fuzz_target!("combined")`, or with a [`Setup`] as the second argument. The crate
-/// has to depend on `libfuzzer-sys`, and the file to begin with `#![no_main]`.
-#[macro_export]
-macro_rules! fuzz_target {
-    ($target:literal) => {
-        $crate::fuzz_target!($target, $crate::entry::fuzz_entry::Setup::default());
-    };
-    ($target:literal, $setup:expr) => {
-        const _: () = {
-            use ::std::ffi::{c_char, c_int};
-
-            #[unsafe(no_mangle)]
-            unsafe extern "C" fn LLVMFuzzerInitialize(count: *mut c_int, arguments: *mut *mut *const c_char) -> c_int {
-                let setup = $setup;
-                // SAFETY: libFuzzer passes the arguments of `main`, to be changed.
-                unsafe { $crate::entry::fuzz_entry::hooks::initialize($target, setup, count, arguments) };
-                0
-            }
-
-            /// libfuzzer-sys calls this for each input.
-            #[unsafe(no_mangle)]
-            #[allow(improper_ctypes_definitions)]
-            extern "C" fn rust_fuzzer_test_input(input: &[u8]) -> i32 {
-                $crate::entry::fuzz_entry::hooks::test_input($target, input)
-            }
-        };
-
-        ::libfuzzer_sys::fuzz_mutator!(|data: &mut [u8], size: usize, max_size: usize, seed: u32| {
-            $crate::entry::fuzz_entry::mutate($target, data, size, max_size, seed, ::libfuzzer_sys::fuzzer_mutate)
-        });
-    };
-}
-
 struct Entry {
     executor: Executor,
     target: Target,
@@ -353,13 +320,13 @@ mod tests {
     use super::*;
     use crate::base::project::Project;
     use crate::stored::known::{self, Known};
-    use crate::systems::SYSTEMS;
+    use crate::systems::REFERENCE;
 
     /// The empty input breaks an invariant in it.
     fn entry(directory: &Path) -> Entry {
         let (bugs, directory) = (vec!["dvc-inflated-commit".to_string()], directory.to_path_buf());
         let settings = Settings {
-            system: &SYSTEMS[0],
+            system: &REFERENCE,
             is_named: false,
             bugs,
             known: Known::default(),
@@ -419,10 +386,12 @@ mod tests {
         assert_eq!(crash_of(&mut entry), None);
     }
 
-    #[cfg(all(feature = "kimberlite", target_os = "linux"))]
+    #[cfg(target_os = "linux")]
     #[test]
     fn a_replay_always_goes_past_a_known_cause_and_a_search_only_for_some_inputs() {
-        let system = SystemEntry::find("kimberlite").unwrap();
+        const KIMBERLITE: &[SystemEntry] = &[SystemEntry::built_in::<kimberlite::Kimberlite>(kimberlite::world)];
+        crate::systems::set_built_in(KIMBERLITE);
+        let system = &KIMBERLITE[0];
         let known = Known::parse(system, include_str!("../../../known/kimberlite.toml"), "known.toml").unwrap();
         let settings = Settings {
             system,
@@ -450,7 +419,7 @@ mod tests {
         assert!(entry.subject().contains("reference protocol and not your code"));
         assert!(entry.plan(&[]).contains(" on vsr, seed "), "{}", entry.plan(&[]));
         crash_of(&mut entry).expect("it breaks");
-        let replayed = |input: &[u8], is_named| replayed_on(&SYSTEMS[0], input, directory.path(), is_named);
+        let replayed = |input: &[u8], is_named| replayed_on(&REFERENCE, input, directory.path(), is_named);
         assert!(replayed(&[], false).unwrap().starts_with("the input is run on vsr "));
 
         let (_, mut kmb) = saved(directory.path()).next().unwrap();

@@ -138,7 +138,7 @@ impl Queue<'_> {
     fn take(&self, size: u64) -> Option<Range<u64>> {
         let end = |first: u64| first + size.min((self.count - first).div_ceil(2 * self.jobs - 1));
         let advance = |first| (first < self.count && !self.is_stopped()).then(|| end(first));
-        self.next.fetch_update(Ordering::Relaxed, Ordering::Relaxed, advance).ok().map(|first| first..end(first))
+        self.next.try_update(Ordering::Relaxed, Ordering::Relaxed, advance).ok().map(|first| first..end(first))
     }
 
     /// Runs the cases of a batch that has died, one at a time.

@@ -58,7 +58,7 @@ mod tests {
 
     #[test]
     fn the_liar_lies_as_a_primary_as_a_voter_and_as_one_that_is_behind() {
-        let (scenario, mut world) = (ScenarioType::Combined.create_scenario(), World::<Vsr>::new());
+        let (scenario, mut world) = (ScenarioType::Combined.create_scenario(), World::of::<Vsr>());
         let mut kinds = BTreeSet::new();
         for seed in 0..100 {
             let actions = actions(&scenario, &mut Draw::new(seed.into(), "lying"));

@@ -223,7 +223,7 @@ fn plans_for_a_deployment_resume_only_from_properties_and_stay_short() {
 
 /// The percentages of plans of rounds, scripts and other timed plans among the later inputs of `swarm`.
 fn shares(events_of_rounds: u64) -> [usize; 3] {
-    let target = crate::search::targets::Target::find(&crate::systems::SYSTEMS[0], swarm::NAME, None).unwrap();
+    let target = crate::search::targets::Target::find(&crate::systems::REFERENCE, swarm::NAME, None).unwrap();
     let mut mutator = Mutator::without_feedback(&target.choice);
     let kind = |seed| {
         let plan = codec::decode(&mutated(&mut mutator, &[], 2048, seed));

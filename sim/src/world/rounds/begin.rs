@@ -13,7 +13,7 @@ use crate::world::system::System;
 /// An election waits for so many timeouts.
 const ELECTION_TIMEOUTS: u64 = 3;
 
-impl<S: System> Core<S> {
+impl Core {
     /// Begins the round of this action.
     pub(in crate::world) fn begin_round(&mut self, action: u16, mut round: Round) {
         debug_assert!(self.rounds.are_running && self.rounds.current.is_none());
@@ -157,7 +157,7 @@ impl<S: System> Core<S> {
             self.rounds.held_messages -= usize::from(matches!(event, Event::Deliver { .. }));
             match event {
                 Event::Deliver { from, to, number, message } if fate == Held::Lose => {
-                    let (kind, why) = (S::kind(&message), DropReason::Lost);
+                    let (kind, why) = (message.kind(), DropReason::Lost);
                     self.observe(Who::Replica(from), Observation::Dropped { to, kind, why });
                     self.outcomes.ends(number, self.trace.recorded().len());
                 }
@@ -167,9 +167,9 @@ impl<S: System> Core<S> {
         self.rounds.held = held;
     }
 
-    fn stays_held(&self, event: &Event<S::Message>, fate: Held) -> bool {
+    fn stays_held(&self, event: &Event, fate: Held) -> bool {
         let Event::Deliver { from, to, number, message } = event else { return self.is_held(event) };
-        let is_stopped = self.rounds.stops.stop(*from, *to, S::kind(message));
+        let is_stopped = self.rounds.stops.stop(*from, *to, message.kind());
         let is_left = || self.keys.draw(Domain::Reordering, self.now, 0, (*number).into()).is_multiple_of(2);
         match fate {
             Held::Stay => true,

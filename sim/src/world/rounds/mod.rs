@@ -37,7 +37,7 @@ pub(super) fn has_rounds(case: &Case) -> bool {
     first_part.unwrap_or_default().iter().any(|action| action.when == When::InOrder)
 }
 
-impl<S: System> Core<S> {
+impl Core {
     pub(super) fn plan_rounds(&mut self, case: &Case) {
         // The clients of a workload have phases of their own.
         let are_running = self.callers.is_none() && self.deployment().is_none() && has_rounds(case);
@@ -84,11 +84,11 @@ impl<S: System> Core<S> {
     }
 
     /// Whether the round keeps an event for a later one. A message that is stopped and not held is lost when it arrives.
-    fn is_held(&self, event: &Event<S::Message>) -> bool {
+    fn is_held(&self, event: &Event) -> bool {
         let stops = &self.rounds.stops;
         match event {
             Event::Deliver { from, to, message, .. } => {
-                stops.holds && self.has_room_to_hold() && stops.stop(*from, *to, S::kind(message))
+                stops.holds && self.has_room_to_hold() && stops.stop(*from, *to, message.kind())
             }
             Event::Timer { id, .. } => stops.stopped_timers.has(*id),
             Event::Sync { id, .. } | Event::Read { id, .. } => stops.stalled_disks.has(*id),
@@ -97,19 +97,19 @@ impl<S: System> Core<S> {
         }
     }
 
-    fn is_copied(&self, event: &Event<S::Message>) -> bool {
+    fn is_copied(&self, event: &Event) -> bool {
         let (Event::Deliver { from, to, number, message }, true) = (event, self.rounds.stops.copies) else {
             return false;
         };
         let draw = self.keys.draw(Domain::Duplication, from.0.into(), to.0.into(), (*number).into());
-        draw.is_multiple_of(COPIED) && self.has_room_to_hold() && !self.rounds.stops.stop(*from, *to, S::kind(message))
+        draw.is_multiple_of(COPIED) && self.has_room_to_hold() && !self.rounds.stops.stop(*from, *to, message.kind())
     }
 
     fn has_room_to_hold(&self) -> bool {
         self.rounds.held_messages < HELD_MESSAGES_MAX
     }
 
-    fn hold(&mut self, at: Time, event: Event<S::Message>) {
+    fn hold(&mut self, at: Time, event: Event) {
         self.rounds.held_messages += usize::from(matches!(event, Event::Deliver { .. }));
         self.rounds.held.push((at, event));
     }
@@ -129,7 +129,7 @@ impl<S: System> Core<S> {
     }
 
     /// The event that follows a round: the next action, or after the last one the start of the heal phase.
-    fn next_action(&mut self) -> Event<S::Message> {
+    fn next_action(&mut self) -> Event {
         let first = self.rounds.next_action;
         let Some(index) = (first..self.begun).find(|index| self.actions[*index].when == When::InOrder) else {
             self.end_rounds(true);

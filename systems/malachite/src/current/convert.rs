@@ -88,7 +88,7 @@ pub fn input(
                     .map(|it| CommitSignature::new(Number(it.signer), it.mac))
                     .collect(),
             };
-            CoreInput::SyncValueResponse(decision(postcard::to_allocvec(&block).expect("it has a length"), certificate))
+            CoreInput::SyncValueResponse(decision(postcard::to_vec(&block).expect("it has a length"), certificate))
         }
         Input::Message(other) => unreachable!("{other:?} is for the application"),
     }

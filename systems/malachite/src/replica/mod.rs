@@ -117,7 +117,7 @@ impl<C: Consensus> Replica<C> {
     }
 
     fn write(&mut self, env: &mut Env<'_, Self>, record: &Record) {
-        self.disk.append(env, &postcard::to_allocvec(record).expect("a record has a length"));
+        self.disk.append(env, &postcard::to_vec(record).expect("a record has a length"));
         self.is_dirty = true;
     }
 

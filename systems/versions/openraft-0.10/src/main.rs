@@ -30,7 +30,7 @@ mod tests {
 
     #[test]
     fn scenarios_break_nothing() {
-        let mut world = World::<OpenRaft>::new();
+        let mut world = World::of::<OpenRaft>();
         let (mut runs, mut passed) = (0, 0);
         for scenario in ScenarioType::ALL.iter().map(|kind| kind.create_scenario().of_system::<OpenRaft>()) {
             if scenario.not_applicable::<OpenRaft>().is_none() {
@@ -51,7 +51,7 @@ mod tests {
     fn a_leader_that_restarts_reads_nothing_from_the_past() {
         let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("restarted-leader-reads-the-past.kmb");
         let kmb = Kmb::read(&file).expect("a failure file");
-        let verdict = World::<OpenRaft>::new().run(&kmb.case, RunOptions::PLAIN).verdict;
+        let verdict = World::of::<OpenRaft>().run(&kmb.case, RunOptions::PLAIN).verdict;
         assert!(!matches!(verdict, Verdict::Violated(_)), "{verdict:?}");
         passes(include_str!("../../../tests/openraft-power-losses.toml"), 10);
     }
@@ -63,7 +63,7 @@ mod tests {
 
     fn passes(scenario: &str, seeds: u64) {
         let scenario = Scenario::from_toml(scenario).expect("a scenario").of_system::<OpenRaft>();
-        let mut world = World::<OpenRaft>::new();
+        let mut world = World::of::<OpenRaft>();
         for seed in 1..=seeds {
             let verdict = world.run(&scenario.random_case("openraft-0.10", &[], seed), RunOptions::PLAIN).verdict;
             assert_eq!(verdict, Verdict::Passed, "{seed}");

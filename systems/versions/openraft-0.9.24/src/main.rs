@@ -34,7 +34,7 @@ mod tests {
     /// Whether one of the first 20 random runs breaks this rule. `systems/tests` has the same runs of 0.9.25, which pass.
     fn finds(scenario: &str, rule: &str) -> bool {
         let scenario = Scenario::from_toml(scenario).expect("a scenario").of_system::<OpenRaft>();
-        let mut world = World::<OpenRaft>::new();
+        let mut world = World::of::<OpenRaft>();
         (1..=20).any(|seed| {
             let verdict = world.run(&scenario.random_case("openraft-0.9.24", &[], seed), RunOptions::PLAIN).verdict;
             matches!(verdict, Verdict::Violated(violation) if violation.rule == rule)

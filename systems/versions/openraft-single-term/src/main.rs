@@ -24,7 +24,7 @@ mod tests {
     #[test]
     fn two_candidates_split_the_vote_for_good() {
         let scenario = Scenario::from_toml(include_str!("../../../tests/libraries/leader-gone.toml"));
-        let (scenario, mut world) = (scenario.expect("a scenario").of_system::<OpenRaft>(), World::<OpenRaft>::new());
+        let (scenario, mut world) = (scenario.expect("a scenario").of_system::<OpenRaft>(), World::of::<OpenRaft>());
         let rule = |seed| match world.run(&scenario.random_case(OpenRaft::NAME, &[], seed), RunOptions::PLAIN).verdict {
             Verdict::Violated(violation) => Some(violation.rule),
             _ => None,

@@ -29,7 +29,7 @@ mod tests {
 
     fn verdicts(scenario: &str) -> impl Iterator<Item = Verdict> {
         let scenario = Scenario::from_toml(scenario).expect("a scenario").of_system::<Upgraded>();
-        let mut world = World::<Upgraded>::new();
+        let mut world = World::of::<Upgraded>();
         (1..=20).map(move |seed| world.run(&scenario.random_case(Upgraded::NAME, &[], seed), RunOptions::PLAIN).verdict)
     }
 

@@ -90,11 +90,11 @@ mod tests {
     use scenarios::ScenarioType;
 
     use super::*;
-    use engine::systems::SYSTEMS;
+    use engine::systems::REFERENCE;
 
     #[test]
     fn every_scenario_is_measured_and_every_name_is_known() {
-        let vsr = &SYSTEMS[0];
+        let vsr = &REFERENCE;
         let names = || ScenarioType::ALL.iter().map(|kind| kind.name());
         assert!(names().all(|name| correct(vsr, name).is_some_and(|cell| cell.runs > cell.vacuous)));
         let kills: Vec<_> = names().flat_map(|name| of(vsr, name)).collect();

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use super::*;
 use crate::tui::steps::{Kind, Recording, State, Step};
-use engine::systems::SYSTEMS;
+use engine::systems::REFERENCE;
 
 /// A data directory with a failure, its minimized version, and files that are not failures.
 fn directory() -> tempfile::TempDir {
@@ -26,7 +26,7 @@ fn directory() -> tempfile::TempDir {
 /// The interface with such a data directory.
 pub fn app() -> (App, tempfile::TempDir) {
     let here = directory();
-    let mut app = App::new(here.path().to_path_buf(), &SYSTEMS[0], &[], 2);
+    let mut app = App::new(here.path().to_path_buf(), &REFERENCE, &[], 2);
     app.refresh(Directory::read(here.path()).unwrap());
     (app, here)
 }

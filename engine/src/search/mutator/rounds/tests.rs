@@ -11,10 +11,10 @@ use sim::{Observation, RunOptions, Seen};
 use super::*;
 use crate::search::fuzzing::INPUT_BYTES_MAX;
 use crate::search::targets::Target;
-use crate::systems::{Engine, SYSTEMS};
+use crate::systems::{Engine, REFERENCE};
 
 fn target(name: &str) -> Target {
-    Target::find(&SYSTEMS[0], name, None).unwrap()
+    Target::find(&REFERENCE, name, None).unwrap()
 }
 
 /// The plans of a short search without these strategies.
@@ -37,7 +37,7 @@ fn goes_on(plan: &Plan) -> bool {
 
 #[test]
 fn a_plan_up_to_a_step_repeats_its_run_and_ends_its_rounds_there() {
-    let (target, mut engine, mut checked) = (target("swarm"), Engine::new(&SYSTEMS[0]), 0);
+    let (target, mut engine, mut checked) = (target("swarm"), Engine::new(&REFERENCE), 0);
     let mut run = |plan: &Plan| {
         engine.run(&target.case(&[], &codec::encode(plan)), RunOptions::RECORDED);
         let in_rounds = |seen: &&Seen| !matches!(seen.what, Observation::Conditions { sound: true, .. });
@@ -72,7 +72,7 @@ fn named_targets_and_the_default_one_go_on_from_steps_unless_the_feedback_is_off
 
 #[test]
 fn each_pair_of_facts_is_a_slot_of_the_coverage_map() {
-    let (target, mut engine) = (target("swarm"), Engine::new(&SYSTEMS[0]));
+    let (target, mut engine) = (target("swarm"), Engine::new(&REFERENCE));
     let region = REGIONS.into_iter().find(|region| region.name == "replica states").unwrap();
     engine.run(&target.case(&[], &codec::encode(&search(&target, &["fresh", "script"], 1)[0])), RunOptions::PLAIN);
     let reached: BTreeSet<u32> = engine.reached().iter().copied().collect();

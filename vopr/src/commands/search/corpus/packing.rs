@@ -13,7 +13,7 @@ use engine::search::corpus::{self, Input, seeds_of};
 use engine::search::targets::Target;
 use engine::stored::kmb::read_bounded;
 use engine::stored::packed::{self, INPUT_BYTES_MAX, Packed};
-use engine::systems::SYSTEMS;
+use engine::systems::REFERENCE;
 
 use crate::arguments::{Common, Format, OutputDirectory};
 
@@ -53,7 +53,7 @@ fn is_name(path: &Path) -> bool {
 impl Pack {
     /// The location of the inputs, and their target if it is known.
     fn resolve(&self) -> Result<(PathBuf, Option<Target>), Error> {
-        let find = |name: &str| Target::find(&SYSTEMS[0], name, None);
+        let find = |name: &str| Target::find(&REFERENCE, name, None);
         let target = self.target.as_deref().map(find).transpose()?;
         if self.from.is_dir() || !is_name(&self.from) {
             return Ok((self.from.clone(), target));
@@ -69,7 +69,7 @@ impl Unpack {
         if !is_name(&self.from) {
             return Ok(self.from.clone());
         }
-        let target = Target::find(&SYSTEMS[0], &self.from.to_string_lossy(), None)?;
+        let target = Target::find(&REFERENCE, &self.from.to_string_lossy(), None)?;
         Ok(seeds_of(&target.name))
     }
 }
