@@ -2,6 +2,8 @@
 
 mod commands;
 mod interfaces;
+#[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
+mod pytest;
 mod repository;
 mod runs;
 mod support;

@@ -1,6 +1,6 @@
 //! Drawn settings: one record of an input draws the latencies, the limits and the length of a run of `swarm`.
 //!
-//! The record is a standing rule whose action is `Tune`. Inputs without one keep the settings of their seed, and other scenarios
+//! The record is a repeating fault whose action is `Tune`. Inputs without one keep the settings of their seed, and other scenarios
 //! keep their own. Inputs are kept for years, so neither the tables nor the order of the draws may change.
 
 use std::borrow::Cow;

@@ -10,7 +10,7 @@ use scenarios::described::{Description, Inspection};
 use servers::Servers;
 use sim::base::time::MILLISECOND;
 use sim::observers::outcomes::ActionOutcome;
-use sim::observers::sites::{Deed, SiteVisit};
+use sim::observers::sites::{SiteKind, SiteVisit};
 use sim::plan::at_site::AtSite;
 use sim::plan::label::Label;
 use sim::{Action, ActionKind, Case, Plan, RunOptions, System, Target, When};
@@ -56,7 +56,8 @@ fn the_runs_of_a_search_equal_those_without_breakpoints() {
     let ((_here, cluster), (news, entered)) = (cluster(), channel());
     let (mut searching, mut plain) = (cluster.world_of_search(news), cluster.world(Inspection::default()));
     searching.keep_snapshots(2, usize::MAX);
-    let entries = |visits: &[SiteVisit]| visits.iter().filter(|it| it.situation.site.deed == Deed::Enter).count();
+    let entries =
+        |visits: &[SiteVisit]| visits.iter().filter(|it| it.situation.site.site_kind == SiteKind::Enter).count();
     let mut counts = Vec::new();
     for number in 1..=64 {
         let case = eventful(cluster, number);
@@ -96,7 +97,7 @@ fn an_action_that_waits_in_vain_changes_nothing_and_a_visit_leads_back_to_its_fu
     assert_eq!(stepped, without);
 
     searching.run(&case(cluster, vec![at(400, ActionKind::Heal)]), RunOptions::PLAIN);
-    let visits = SiteVisit::of(searching.trace()).iter().filter(|it| it.situation.site.deed == Deed::Enter);
+    let visits = SiteVisit::of(searching.trace()).iter().filter(|it| it.situation.site.site_kind == SiteKind::Enter);
     assert!(visits.clone().count() > 5);
     for visit in visits {
         let branch = Action { when: When::At(visit.since), what: ActionKind::Branch { draws: 0 } };

@@ -127,8 +127,7 @@ fn a_strategy_is_switched_off_by_its_name() {
         let trial: serde_json::Value = serde_json::from_str(trials.lines().nth(1).expect("a trial")).expect("JSON");
         trial["states"].clone()
     };
-    // `cross` is a released name that switches nothing off.
-    assert_ne!(states("script"), states("cross"));
+    assert_ne!(states("script"), states("header"));
     for (more, why) in [("--output-dir script", "other settings"), ("--without batch", "has no strategy batch")] {
         let failed = bench(more).assert().code(2);
         let error = String::from_utf8_lossy(&failed.get_output().stderr);

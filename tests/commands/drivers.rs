@@ -137,7 +137,7 @@ fn a_registered_assertion_that_is_never_reached_is_listed() {
 }
 
 #[test]
-fn a_command_and_its_worker_rehearse_a_test_only_once() {
+fn a_command_and_its_worker_make_one_dry_run_of_a_test() {
     let here = directory();
     let starts = || {
         let calls = fs::read_to_string(here.path().join("calls")).expect("a trace");

@@ -43,6 +43,7 @@ mod regress;
 mod released_files;
 mod released_formats;
 mod released_samples;
+mod repeating_faults;
 mod reports;
 mod rounds;
 mod running;
@@ -87,7 +88,6 @@ mod servers_sites;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 mod servers_traffic;
 mod sharing;
-mod standing_rules;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 mod steps;
 mod stored;

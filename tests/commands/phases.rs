@@ -179,14 +179,10 @@ socket.create_connection(('10.0.0.1', 7000)).recv(1)'''";
 
 #[test]
 fn pytest_ends_the_set_up_and_names_its_failed_test() {
-    let python = "/usr/bin/python3";
-    if !std::process::Command::new(python).args(["-c", "import pytest"]).status().is_ok_and(|it| it.success()) {
-        assert!(std::env::var_os("CI").is_none(), "install python3-pytest");
-        return eprintln!("NOT RUN: {python} has no pytest");
-    }
+    let pytest = crate::pytest::command();
     let keys = |body: &str| {
         format!(
-            "{KEEPS}\ntest = '{python} -m pytest -q -p no:cacheprovider test_a.py'\nfiles.'test_a.py' = '''import os, pytest
+            "{KEEPS}\ntest = '{pytest} test_a.py'\nfiles.'test_a.py' = '''import os, pytest
 @pytest.fixture
 def tables(): assert os.system('RUN impatient 20') == 0
 def test_with_a_name_that_leaves_no_room_in_the_summary(tables): {body}'''"

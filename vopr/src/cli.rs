@@ -173,7 +173,7 @@ fn report(error: &Error) -> u8 {
 fn serve() -> Option<Result<u8, Error>> {
     let serve: fn() -> Result<u8, Error> = match std::env::args_os().nth(1)?.to_str()? {
         engine::search::batches::COMMAND => engine::search::batches::child::serve,
-        engine::process::judge::COMMAND => engine::process::judge::serve,
+        engine::process::replay_worker::COMMAND => engine::process::replay_worker::serve,
         "worker-fuzz" => || engine::search::fuzzing::worker::serve(crate::libfuzzer::drive),
         _ => return None,
     };

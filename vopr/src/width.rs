@@ -14,15 +14,8 @@ pub(crate) fn wrapped(text: &str) -> String {
         if line.starts_with(' ') {
             return line.to_string();
         }
-        let mut lines: Vec<String> = Vec::new();
-        for word in line.split(' ') {
-            match lines.last_mut() {
-                Some(last) if last.chars().count() + word.chars().count() < COLUMNS => last.extend([" ", word]),
-                Some(_) => lines.push(format!("  {word}")),
-                None => lines.push(word.into()),
-            }
-        }
-        lines.join("\n")
+        engine::base::text::wrapped(line, textwrap::Options::new(COLUMNS).break_words(false).subsequent_indent("  "))
+            .join("\n")
     };
     text.split('\n').map(wrap).collect::<Vec<_>>().join("\n")
 }

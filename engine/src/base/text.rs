@@ -104,6 +104,12 @@ pub fn not_an_option(path: &Path) -> PathBuf {
     if path.as_os_str().as_encoded_bytes().starts_with(b"-") { Path::new(".").join(path) } else { path.to_path_buf() }
 }
 
+/// The lines of a text. They end at spaces only, since options and the names of files have hyphens.
+pub fn wrapped(text: &str, options: textwrap::Options<'_>) -> Vec<String> {
+    let lines = textwrap::wrap(text, options.word_splitter(textwrap::WordSplitter::NoHyphenation));
+    lines.into_iter().map(String::from).collect()
+}
+
 /// Quotes an argument for a shell where necessary.
 pub fn quoted(argument: &str) -> String {
     word(argument.as_bytes())

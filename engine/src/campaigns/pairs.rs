@@ -28,7 +28,7 @@ const LINE_BYTES_MAX: u64 = 1 << 14;
 
 /// A row of the table: a site in one of its uses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct Row {
+pub struct PairRow {
     /// The name of the site.
     pub site: Label,
     /// The role of the node.
@@ -37,9 +37,9 @@ pub struct Row {
     pub line: Option<Label>,
 }
 
-impl From<&Situation> for Row {
+impl From<&Situation> for PairRow {
     fn from(&Situation { site, role }: &Situation) -> Self {
-        Row { site: site.name, role, line: site.line }
+        PairRow { site: site.name, role, line: site.line }
     }
 }
 
@@ -51,13 +51,13 @@ enum Line {
     /// A run has come to this row, at which these faults can be tried.
     Met {
         #[serde(flatten)]
-        row: Row,
+        row: PairRow,
         faults: Vec<String>,
     },
     /// This fault has taken place there.
     Tried {
         #[serde(flatten)]
-        row: Row,
+        row: PairRow,
         fault: String,
     },
     /// No worker needs to run this plan again: a classic by its number, or an input that has passed by its hash.
@@ -67,7 +67,7 @@ enum Line {
 /// How often each fault was tried at each row.
 #[derive(Debug, Default)]
 pub struct Ledger {
-    rows: BTreeMap<Row, BTreeMap<String, u32>>,
+    rows: BTreeMap<PairRow, BTreeMap<String, u32>>,
     done: BTreeSet<String>,
     /// The digest of the cluster that the tries were made on.
     programs: Option<String>,
@@ -186,14 +186,14 @@ impl Ledger {
     }
 
     /// A run has come to a row, at which these faults can be tried.
-    pub(crate) fn meet(&mut self, row: Row, faults: Vec<String>) {
+    pub(crate) fn meet(&mut self, row: PairRow, faults: Vec<String>) {
         if faults.iter().any(|fault| self.tries(row, fault).is_none()) {
             self.add(Line::Met { row, faults });
         }
     }
 
     /// Counts a try. Returns false if the ledger takes no more of this pair.
-    pub(crate) fn add_try(&mut self, row: Row, fault: &str) -> bool {
+    pub(crate) fn add_try(&mut self, row: PairRow, fault: &str) -> bool {
         let most = if self.file.as_ref().is_some_and(|(_, length)| *length > BYTES_FOR_ALL) { 1 } else { TRIES_MAX };
         let has_room = self.tries(row, fault).is_some_and(|tries| tries < most);
         if has_room {
@@ -216,17 +216,17 @@ impl Ledger {
         is_free
     }
 
-    fn tries(&self, row: Row, fault: &str) -> Option<u32> {
+    fn tries(&self, row: PairRow, fault: &str) -> Option<u32> {
         self.rows.get(&row)?.get(fault).copied()
     }
 
     /// The tries of each fault at each row.
-    pub fn rows(&self) -> &BTreeMap<Row, BTreeMap<String, u32>> {
+    pub fn rows(&self) -> &BTreeMap<PairRow, BTreeMap<String, u32>> {
         &self.rows
     }
 
     /// The same in the order of their names.
-    pub fn sorted(&self) -> Vec<(&Row, &BTreeMap<String, u32>)> {
+    pub fn sorted(&self) -> Vec<(&PairRow, &BTreeMap<String, u32>)> {
         let mut rows: Vec<_> = self.rows.iter().collect();
         rows.sort_by_cached_key(|(row, _)| (row.site.text(), row.role.text(), row.line.map(Label::text)));
         rows
@@ -249,8 +249,8 @@ fn bytes_of(line: &Line) -> Vec<u8> {
 mod tests {
     use super::*;
 
-    fn row() -> Row {
-        Row { site: Label::of("after the sync of `log`"), role: Label::of("leader"), line: None }
+    fn row() -> PairRow {
+        PairRow { site: Label::of("after the sync of `log`"), role: Label::of("leader"), line: None }
     }
 
     #[test]

@@ -4,7 +4,7 @@ use sim::observers::cut_off::CutOff;
 use sim::{Mark, Verdict};
 
 use crate::cases::cause::Cause;
-use crate::stored::known::{Entry, Known};
+use crate::stored::known::{Known, KnownBug};
 use sim::Outcome;
 
 /// The result of a run that did not end its process.
@@ -20,7 +20,7 @@ pub enum RunResult {
         cut_off: Option<CutOff>,
     },
     /// It ended at a cause that this entry excuses.
-    Known(Cause, Entry),
+    Known(Cause, KnownBug),
     /// It ended at a cause that is not known.
     Violated(Cause),
 }

@@ -8,13 +8,13 @@ use crate::cases::cause::Cause;
 use crate::cases::needs::Needs;
 use crate::execute::needed;
 use crate::execute::replay::is_fault;
-use crate::process::judge::{Ended, Judge};
+use crate::process::replay_worker::{Ended, ReplayWorker};
 use crate::process::subprocess::Limits;
 use crate::stored::kmb::Failure;
 use crate::systems::{Engine, SystemEntry};
 
 /// The whole cause of a file, whose case has just ended at `cause` with this digest.
-pub fn cause_of_file(judge: &mut Judge, file: &Failure, cause: Cause, digest: u64) -> Result<Cause, Error> {
+pub fn cause_of_file(judge: &mut ReplayWorker, file: &Failure, cause: Cause, digest: u64) -> Result<Cause, Error> {
     let system = SystemEntry::find(&file.case.system)?;
     if !needed::applies(system, &cause) {
         return Ok(cause);
@@ -32,7 +32,7 @@ pub fn without_needless_faults(file: &Failure, limits: Limits) -> Result<Case, E
     let Some((needs, cause)) = file.needs().zip(file.cause()) else { return Ok(file.case.clone()) };
     let mut cases = vec![needed::with_kills(&file.case, needs, &[Needs::POWER]), needed::reduced(&file.case, needs)];
     cases.dedup();
-    let mut judge = Judge::of_this_program(limits)?;
+    let mut judge = ReplayWorker::of_this_program(limits)?;
     for case in cases {
         if case == file.case || judge.run(&case)?.ended == Ended::Violated(cause.without_needs()) {
             return Ok(case);
@@ -54,7 +54,7 @@ pub fn minimized_file(
         small.step = if is_kept {
             before.step.clone()
         } else {
-            cause_of_file(&mut Judge::of_this_program(limits)?, small, cause, 0)?.step
+            cause_of_file(&mut ReplayWorker::of_this_program(limits)?, small, cause, 0)?.step
         };
     }
     let has_each_come = || {

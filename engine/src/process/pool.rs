@@ -1,4 +1,4 @@
-//! Runs variants of a case on several threads, as minimizing and bisecting do. With a [`Judge`] for each thread, a variant that
+//! Runs variants of a case on several threads, as minimizing and bisecting do. With a [`ReplayWorker`] for each thread, a variant that
 //! crashes or hangs the system under test costs one process and not the command.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -8,7 +8,7 @@ use sim::{Branch, Case};
 
 use crate::base::error::Error;
 use crate::execute::executor::Executor;
-use crate::process::judge::{Judge, Judged};
+use crate::process::replay_worker::{Judged, ReplayWorker};
 use crate::process::subprocess::Limits;
 use crate::stored::known::Known;
 use crate::systems::{Engine, SystemEntry};
@@ -25,7 +25,7 @@ pub(crate) type Run<'a> = &'a mut dyn FnMut(&Case, Option<Branch>) -> Result<Jud
 pub(crate) struct Pool {
     system: &'static SystemEntry,
     /// One for each thread. Without a judge, the thread runs the variants itself.
-    judges: Vec<Option<Judge>>,
+    judges: Vec<Option<ReplayWorker>>,
 }
 
 impl Pool {
@@ -37,7 +37,7 @@ impl Pool {
             let first = Judged::of(&mut executor, case, None);
             return Ok((Pool { system, judges: threads.map(|_| None).collect() }, first));
         };
-        let mut judge = Judge::of_this_program(limits)?;
+        let mut judge = ReplayWorker::of_this_program(limits)?;
         let started = Instant::now();
         let first = judge.run(case)?;
         let time = (started.elapsed() * SLOWER_MAX).max(TIME_MIN).min(limits.time_of_a_run());
@@ -53,7 +53,7 @@ impl Pool {
         task: impl Fn(usize, Run<'_>) -> Result<Option<T>, Error> + Sync,
     ) -> Result<Vec<(usize, T)>, Error> {
         let (next, system) = (AtomicUsize::new(0), self.system);
-        let work = |judge: &mut Option<Judge>| {
+        let work = |judge: &mut Option<ReplayWorker>| {
             let (mut executor, mut results) = (None, Vec::new());
             let new = || Executor::new(Engine::for_variants(system), Known::default());
             let mut run = |case: &Case, branch| match judge {

@@ -22,13 +22,13 @@ use crate::systems::SystemEntry;
 #[serde(deny_unknown_fields)]
 struct File {
     #[serde(default)]
-    ignore: Vec<Entry>,
+    ignore: Vec<IgnoredRule>,
 }
 
 /// A known violation.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Entry {
+struct IgnoredRule {
     /// An invariant, or `invariant: rule`.
     rule: String,
     /// Why it is ignored.
@@ -82,7 +82,7 @@ pub fn read(system: &SystemEntry, path: &Path) -> Result<Vec<String>, Error> {
 }
 
 fn parse(system: &SystemEntry, text: &str, today: Date, name: &str) -> Result<Vec<String>, String> {
-    let checked = |Entry { rule, reason, expires }| {
+    let checked = |IgnoredRule { rule, reason, expires }| {
         let stored = stored(system, &rule, name).map_err(|error| error.to_string())?;
         check_reason(&rule, &reason, expires, today).map(|()| stored)
     };

@@ -85,7 +85,7 @@ impl Written {
 
 /// A known cause.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Entry {
+pub struct KnownBug {
     /// An invariant, `invariant: rule`, or the [id](Cause::id) of a cause.
     pub rule: String,
     /// The step; `None` stands for any.
@@ -94,14 +94,14 @@ pub struct Entry {
     pub reason: String,
 }
 
-impl Entry {
+impl KnownBug {
     /// The entry that covers exactly this cause, or all causes with its diagnosis.
     pub fn of(cause: &Cause, reason: &str) -> Self {
         if let Some(found) = diagnosis::split(&cause.rule).1 {
             let step = cause.needs().map(|needs| needs.to_string());
-            return Entry { rule: format!("{}: {found}", diagnosis::NAME), step, reason: reason.to_string() };
+            return KnownBug { rule: format!("{}: {found}", diagnosis::NAME), step, reason: reason.to_string() };
         }
-        Entry {
+        KnownBug {
             rule: format!("{}: {}", cause.invariant, cause.rule),
             step: cause.step.clone(),
             reason: reason.to_string(),
@@ -129,7 +129,7 @@ impl Entry {
 }
 
 /// Its name in counts and reports.
-impl fmt::Display for Entry {
+impl fmt::Display for KnownBug {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.rule)?;
         self.step.iter().try_for_each(|step| write!(f, ", on {step}"))
@@ -139,7 +139,7 @@ impl fmt::Display for Entry {
 /// The known causes of a system.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Known {
-    entries: Vec<Entry>,
+    entries: Vec<KnownBug>,
     /// By the name of an entry: the mechanism that never works because of its bug, so that no run tests it.
     #[serde(default)]
     pub(crate) untested: BTreeMap<String, String>,
@@ -212,7 +212,7 @@ impl Known {
             let written = written.into_inner();
             let named = written.check(system, today).map_err(|message| format!("line {line}: {message}"))?;
             read(&named, line);
-            let entry = Entry { rule: named.rule, step: named.step, reason: written.reason };
+            let entry = KnownBug { rule: named.rule, step: named.step, reason: written.reason };
             known.untested.extend(written.untested.map(|mechanism| (entry.to_string(), mechanism)));
             known.remedies.extend(written.remedy.map(|remedy| (entry.to_string(), remedy)));
             known.add(entry);
@@ -221,19 +221,19 @@ impl Known {
     }
 
     /// Adds an entry, unless one has the same rule and step.
-    pub fn add(&mut self, entry: Entry) {
+    pub fn add(&mut self, entry: KnownBug) {
         if !self.entries.iter().any(|other| (&other.rule, &other.step) == (&entry.rule, &entry.step)) {
             self.entries.push(entry);
         }
     }
 
     /// The entries, in the order of their files.
-    pub fn entries(&self) -> &[Entry] {
+    pub fn entries(&self) -> &[KnownBug] {
         &self.entries
     }
 
     /// The entry of a cause. Of several, the most specific one counts. A stall without a diagnosis has no entry.
-    pub fn find(&self, cause: &Cause) -> Option<&Entry> {
+    pub fn find(&self, cause: &Cause) -> Option<&KnownBug> {
         if is_unmarked_stall(&cause.invariant, &cause.rule) {
             return None;
         }
@@ -245,16 +245,16 @@ impl Known {
     }
 
     /// What the bug of this entry keeps from ever working.
-    pub fn untested(&self, entry: &Entry) -> Option<&str> {
+    pub fn untested(&self, entry: &KnownBug) -> Option<&str> {
         self.untested.get(&entry.to_string()).map(String::as_str)
     }
 
     /// Whether the list says what removes the bug of this entry.
-    pub fn has_remedy(&self, entry: &Entry) -> bool {
+    pub fn has_remedy(&self, entry: &KnownBug) -> bool {
         self.remedy(entry).is_some()
     }
 
-    pub(crate) fn remedy(&self, entry: &Entry) -> Option<&Remedy> {
+    pub(crate) fn remedy(&self, entry: &KnownBug) -> Option<&Remedy> {
         self.remedies.get(&entry.to_string())
     }
 
@@ -272,7 +272,7 @@ impl Known {
     }
 
     /// The entry of the [crash] that these words about the death of a process name.
-    pub fn of_death(&self, how: &str) -> Option<&Entry> {
+    pub fn of_death(&self, how: &str) -> Option<&KnownBug> {
         self.find(&crash::cause_in(how)?)
     }
 
@@ -302,8 +302,8 @@ impl Known {
         }
     }
 
-    fn resembling(&self, cause: &Cause) -> Option<&Entry> {
-        let resembles = |entry: &&Entry| {
+    fn resembling(&self, cause: &Cause) -> Option<&KnownBug> {
+        let resembles = |entry: &&KnownBug| {
             let rule = entry.rule.strip_prefix(&cause.invariant).and_then(|rest| rest.strip_prefix(": "));
             let is_near =
                 |rule| cause.rule.starts_with(rule) || strsim::normalized_levenshtein(rule, &cause.rule) > ALIKE;
@@ -314,7 +314,7 @@ impl Known {
 
     /// The known cause at which a run ended, if it did. A run that broke a known rule beyond the promise went on broken, so
     /// what it ends at counts for that rule.
-    pub fn ends(&self, outcome: &Outcome) -> Option<&Entry> {
+    pub fn ends(&self, outcome: &Outcome) -> Option<&KnownBug> {
         let cause = Cause::of(outcome).filter(|cause| !is_unmarked_stall(&cause.invariant, &cause.rule))?;
         let former = || self.find(&Cause::new(&cause.invariant, &causes::former_rule(outcome)?, None));
         self.find(&cause)
@@ -324,7 +324,7 @@ impl Known {
     }
 
     /// The entry with the id that a failed comparison had while its rule included the values.
-    fn by_former_id(&self, outcome: &Outcome) -> Option<&Entry> {
+    fn by_former_id(&self, outcome: &Outcome) -> Option<&KnownBug> {
         let Verdict::Violated(violation) = &outcome.verdict else { return None };
         let former = Cause::new(violation.invariant, &causes::with_operands(violation)?, None);
         let ids: Vec<_> = Needs::all().map(|needs| former.needing(needs).id()).chain([former.id()]).collect();
@@ -336,13 +336,13 @@ impl Known {
         self.ends(outcome).or_else(|| self.beyond_the_promise(outcome)).is_some()
     }
 
-    pub(crate) fn beyond_the_promise(&self, outcome: &Outcome) -> Option<&Entry> {
+    pub(crate) fn beyond_the_promise(&self, outcome: &Outcome) -> Option<&KnownBug> {
         let Violation { invariant, rule, .. } = outcome.beyond_the_promise.as_ref()?;
         self.entries.iter().find(|entry| covers(&entry.rule, invariant, rule) && !is_unmarked_stall(invariant, rule))
     }
 
     /// Each entry with its number of runs in `counts`.
-    pub fn counted<'a>(&'a self, counts: &'a BTreeMap<String, u64>) -> impl Iterator<Item = (&'a Entry, u64)> {
+    pub fn counted<'a>(&'a self, counts: &'a BTreeMap<String, u64>) -> impl Iterator<Item = (&'a KnownBug, u64)> {
         self.entries.iter().map(|entry| (entry, counts.get(&entry.to_string()).copied().unwrap_or(0)))
     }
 }
@@ -357,7 +357,7 @@ pub fn parse_day(text: &str) -> Result<Day, &'static str> {
 }
 
 /// Appends an entry to the text of a file, with the line endings that it has.
-pub fn append(file: &mut String, entry: &Entry, expires: Option<Day>) {
+pub fn append(file: &mut String, entry: &KnownBug, expires: Option<Day>) {
     // Every JSON string is a TOML string.
     let string = |words: &str| text::escape_json(serde_json::Value::from(words).to_string());
     // TOML has one name for the tables of one list.
@@ -390,7 +390,7 @@ mod tests {
 
     fn table(cause: &Cause, reason: &str, expires: Option<Day>) -> String {
         let mut text = String::new();
-        append(&mut text, &Entry::of(cause, reason), expires);
+        append(&mut text, &KnownBug::of(cause, reason), expires);
         text
     }
 
@@ -438,7 +438,7 @@ mod tests {
     fn a_step_may_be_pasted_with_the_rule_but_not_contradict_it() {
         let pasted = "[[known]]\nrule = 'durability: lost, on a start'\nreason = 'x'\n";
         for text in [pasted.to_string(), format!("{pasted}step = 'a start'")] {
-            assert_eq!(read(&text).unwrap().entries(), [Entry::of(&cause("lost", "a start"), "x")]);
+            assert_eq!(read(&text).unwrap().entries(), [KnownBug::of(&cause("lost", "a start"), "x")]);
         }
         assert!(read(&format!("{pasted}step = 'a heal phase'")).unwrap_err().contains("keep one of them"));
     }

@@ -164,10 +164,10 @@ impl Scenario {
         if name.is_empty() || !name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"_-".contains(&byte)) {
             return Err(wrong(file.name.span().start, "the name has to be of letters, digits, _ and -".to_string()));
         }
-        let mut owed = Vec::new();
+        let mut guaranteed = Vec::new();
         for invariant in &file.invariants {
             let unknown = || wrong(invariant.span().start, format!("there is no invariant {}", invariant.get_ref()));
-            owed.push(invariant_named(invariant.get_ref()).ok_or_else(unknown)?);
+            guaranteed.push(invariant_named(invariant.get_ref()).ok_or_else(unknown)?);
         }
         let goal =
             |goal: &Spanned<String>| read_goal(goal.get_ref()).map_err(|message| wrong(goal.span().start, message));
@@ -201,7 +201,7 @@ impl Scenario {
             phase: file.phase.into_inner(),
             description: String::leak(file.description),
             faults: String::leak(file.faults),
-            invariants: Vec::leak(owed),
+            invariants: Vec::leak(guaranteed),
             config,
             marks: file.marks,
             toward,

@@ -131,7 +131,7 @@ impl Servers {
         match chore {
             Chore::Restart if stays_dead(env) => self.site.run().lasting.held_restarts.insert(self.id),
             Chore::Restart => self.start_servers(env)?,
-            Chore::Thaw | Chore::Attend | Chore::Remount | Chore::Step => {}
+            Chore::Thaw | Chore::Attend | Chore::Remount | Chore::OperatorStep => {}
             Chore::EndGrace => self.end_grace(env),
             Chore::Operate => self.operate(env)?,
             Chore::HoldPlan => self.hold_plan_for_step(env),

@@ -22,11 +22,11 @@ use sim::{ActionKind, Case, Config, Property, ReplicaId, ReplicaSet, Request, Sy
 use super::backups::Backups;
 use super::composer::Composer;
 use super::damage::Damage;
-use super::file::{Cluster, PowerLoss, Rehearsal};
+use super::file::{Cluster, DryRun, PowerLoss};
 use super::last_words::LastWords;
 use super::leader::Leader;
 use super::node::{Event, Node};
-use super::operator::{Operator, Step};
+use super::operator::{Operator, OperatorStep};
 use super::ready::{Machines, Originals, Ready};
 use super::recovery::state::{Recovery, Shape};
 use super::replica::Servers;
@@ -34,7 +34,7 @@ use super::services::Services;
 use super::setup::Setup;
 use super::shared::Shared;
 use super::window::{self, TestTimes, Traffic, Window};
-use super::{pace, rehearsal};
+use super::{dry_run, pace};
 use crate::kernel::{Returned, Waiting};
 use crate::model::files::FileSystem;
 
@@ -49,7 +49,7 @@ pub(super) struct Site {
     /// Whether this is the trial run, in which every command has to succeed.
     pub is_trial: bool,
     /// In the dry run of a command, the steps that have to succeed after the faults.
-    pub rehearsed: Vec<Step>,
+    pub trial_steps: Vec<OperatorStep>,
     /// Whether the run is recorded for people.
     pub is_recorded: Cell<bool>,
     /// All system calls, each with its machine and its time, if somebody asks for them.
@@ -167,7 +167,7 @@ impl Site {
         Site {
             cluster,
             is_trial: false,
-            rehearsed: Vec::new(),
+            trial_steps: Vec::new(),
             is_recorded: Cell::new(false),
             calls,
             inspection,
@@ -224,8 +224,8 @@ impl Site {
     }
 
     /// The dry run of a cluster whose phases follow its own checks.
-    fn rehearsal(&self, run: &Run) -> Option<&'static Rehearsal> {
-        run.has_phases.then(|| rehearsal::of(self.cluster, true).ok()).flatten()
+    fn dry_run(&self, run: &Run) -> Option<&'static DryRun> {
+        run.has_phases.then(|| dry_run::of(self.cluster, true).ok()).flatten()
     }
 
     fn plan_phases(&self, case: &Case, run: &mut Run) -> Result<(), String> {
@@ -233,9 +233,9 @@ impl Site {
         run.has_phases = case.servers.has_phases && !cluster.keys.has_clients() || cluster.keys.templates.is_some();
         self.shared.setup_end.set(None);
         if run.has_phases || cluster.keys.is_test {
-            let rehearsal = rehearsal::of(cluster, run.has_phases)?;
-            self.shared.setup_end.set(run.has_phases.then_some(rehearsal.setup_end));
-            (run.test, run.window) = window::plan(cluster, case, rehearsal, (run.speed, run.has_phases));
+            let dry_run = dry_run::of(cluster, run.has_phases)?;
+            self.shared.setup_end.set(run.has_phases.then_some(dry_run.setup_end));
+            (run.test, run.window) = window::plan(cluster, case, dry_run, (run.speed, run.has_phases));
         }
         if cluster.keys.templates.is_some() {
             run.composer = Composer::new(cluster, case.seed, run.speed);
@@ -326,15 +326,15 @@ impl Deployment for Site {
         self.ready.replace(nodes.and(self.plan_phases(case, &mut run)).err().map(Err));
         let (nodes, test) = (run.nodes, run.test);
         (run.operator.insists, run.delay_max) = (self.is_trial, config.network.delay_max);
-        run.operator.repetitions.clone_from(&self.rehearsed);
+        run.operator.repetitions.clone_from(&self.trial_steps);
         run.order_first_holds(case, &self.shared);
         run.filter.clone_from(&case.checks);
         run.symptoms = case.servers.symptoms;
-        let (rehearsal, delay_max, heal_max) = (self.rehearsal(&run), run.delay_max, config.heal_max);
+        let (dry_run, delay_max, heal_max) = (self.dry_run(&run), run.delay_max, config.heal_max);
         // A test whose dry run has failed never starts.
         let test_duration_max = cluster.keys.is_test.then(|| test.map_or(0, |test| test.duration_max));
-        let shape = Shape { nodes, machines, speed, delay_max, heal_max, rehearsal, test_duration_max };
-        let long_dry_run = Box::new(move |until| rehearsal::habits(cluster, until));
+        let shape = Shape { nodes, machines, speed, delay_max, heal_max, dry_run, test_duration_max };
+        let long_dry_run = Box::new(move |until| dry_run::habits(cluster, until));
         self.recovery.replace(Some(Recovery::new(cluster, shape, long_dry_run)));
         *self.run() = run;
 
@@ -433,7 +433,7 @@ impl Deployment for Site {
         self.run().damage.stopped
     }
 
-    fn owes_service(&self) -> bool {
+    fn guarantees_service(&self) -> bool {
         let run = self.run();
         run.damage.leaves_a_majority(run.nodes)
     }
@@ -480,7 +480,7 @@ impl Deployment for Site {
         let (run, recovery, services): &(Run, Recovery, Services) = saved.downcast_ref().expect("`save` has made it");
         self.run().clone_from(run);
         self.recovery.replace(Some(recovery.clone()));
-        self.shared.setup_end.set(self.rehearsal(run).map(|it| it.setup_end));
+        self.shared.setup_end.set(self.dry_run(run).map(|it| it.setup_end));
         self.shared.services.replace(services.clone());
         self.ready.replace(Some(Ok(Machines::new())));
     }

@@ -16,7 +16,7 @@ use super::invariants::DriverAssertions;
 use super::node::{Ended, Exit, Purpose};
 use super::recovery::final_check::FinalCheck;
 use super::replica::{Chore, Servers, World};
-use super::{rehearsal, statements};
+use super::{dry_run, statements};
 
 impl Servers {
     pub(super) fn is_of_driver(&self) -> bool {
@@ -178,7 +178,7 @@ impl Servers {
         if has_held(most) || faults_so_far(env) == 0 || self.site.cluster.keys.final_check.is_some() {
             return None;
         }
-        let repetition = rehearsal::repetition(self.site.cluster).filter(|it| it.checks > 0 && !it.has_broken_check);
+        let repetition = dry_run::repetition(self.site.cluster).filter(|it| it.checks > 0 && !it.has_broken_check);
         if repetition.is_none() && !has_held(0) {
             self.remark("the driver stated no check after the faults; let it check its data after the last step");
         }

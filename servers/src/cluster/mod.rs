@@ -11,7 +11,7 @@
 //! | `orders`, `visits` | the named actions that a machine carries out, and the sites that its servers come to |
 //! | `driver`, `test_command`, `final_command`, `composer`, `template_commands` | the user's own driver, test or templates |
 //! | `assertion`, `failures`, `errors`, `calls`, `refusals`, `hang` | how these fail, and whether faults explain that |
-//! | `signals`, `rehearsal`, `window`, `work` | the end of their set-up, what they do without faults, and when the faults come |
+//! | `signals`, `dry_run`, `window`, `work` | the end of their set-up, what they do without faults, and when the faults come |
 //! | `recovery`, `recovering` | what the cluster has to show after the faults, and how the machines tell that |
 //! | `stepping` | the steps of the case, from which processes make their operations |
 //! | `wire`, `last_words` | messages and logged errors, for people |
@@ -27,6 +27,7 @@ mod composer;
 mod damage;
 mod deployment;
 mod driver;
+mod dry_run;
 mod ending;
 mod errors;
 mod exits;
@@ -55,7 +56,6 @@ mod ready;
 mod recovering;
 mod recovery;
 mod refusals;
-mod rehearsal;
 mod replica;
 mod runner;
 mod sanitizer_reports;
@@ -116,13 +116,13 @@ impl Description for Cluster {
         Box::new(runner::ClusterRunner::new(site, |_| {}))
     }
     fn try_out(&'static self) -> Result<(), String> {
-        if trial::is_rehearsed(self) { Ok(()) } else { trial::try_out(self) }
+        if trial::has_dry_run(self) { Ok(()) } else { trial::try_out(self) }
     }
     fn measured(&self) -> Vec<u8> {
-        self.rehearsals.encoded()
+        self.dry_runs.encoded()
     }
     fn adopt(&self, measured: &[u8]) {
-        self.rehearsals.adopt(measured);
+        self.dry_runs.adopt(measured);
     }
     fn difference(&'static self, case: &Case) -> Option<String> {
         trial::difference(self, case)

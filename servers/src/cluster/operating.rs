@@ -15,7 +15,7 @@ use super::file::Command;
 use super::invariants::report_rewind;
 use super::leader::Leader;
 use super::node::{Disk, Ended, Exit, Purpose, Version};
-use super::operator::{Duty, Step, Task};
+use super::operator::{Duty, OperatorStep, Task};
 use super::replica::{Chore, Servers, World, reboot};
 
 /// In the world's time: how often a step looks whether it may begin, and for how long the clients use a healthy cluster
@@ -75,11 +75,11 @@ impl Servers {
 
     /// Whether the operator has sent `SIGTERM` to this machine's servers, and starts the next ones itself.
     pub(super) fn awaits_stop(&self) -> bool {
-        let is_own = |step: Step| step.machine == self.id.0 && step.is_stopping();
+        let is_own = |step: OperatorStep| step.machine == self.id.0 && step.is_stopping();
         !self.terminating.is_empty() && self.site.run().operator.step().is_some_and(is_own)
     }
 
-    fn may_begin(&self, env: &mut World<'_>, step: &Step, moment: &Moment) -> bool {
+    fn may_begin(&self, env: &mut World<'_>, step: &OperatorStep, moment: &Moment) -> bool {
         if step.duty == Duty::Repetition {
             // A command must not hide from the final reads what the faults have done.
             return has_workload_finished(env) && self.site.recovery().members.are_back(moment);
@@ -155,7 +155,12 @@ impl Servers {
         self.set_clocks(env);
     }
 
-    fn start_operation(&mut self, env: &mut World<'_>, step: &Step, command: &'static Command) -> Result<(), String> {
+    fn start_operation(
+        &mut self,
+        env: &mut World<'_>,
+        step: &OperatorStep,
+        command: &'static Command,
+    ) -> Result<(), String> {
         if matches!(step.task, Task::Restore(_)) {
             self.empty_disk(env);
             self.site.run().backups.put(self.id.0, self.node.machine.files());
@@ -219,9 +224,9 @@ impl Servers {
         self.step_ends(env, true);
     }
 
-    fn operation_failed(&mut self, env: &mut World<'_>, step: &Step, ended: &Ended) {
+    fn operation_failed(&mut self, env: &mut World<'_>, step: &OperatorStep, ended: &Ended) {
         let (name, moment) = (step.task.name(), moment(env));
-        if step.duty == Duty::Repetition && !self.owes_success(env, name) {
+        if step.duty == Duty::Repetition && !self.guarantees_success(env, name) {
             self.site.run().operator.give_up();
             return self.step_ends(env, false);
         }
@@ -245,13 +250,13 @@ impl Servers {
 
     /// Whether a command that has failed after the faults has to succeed. If nobody knows yet, the run ends, and is
     /// made again after a dry run.
-    fn owes_success(&self, env: &mut World<'_>, name: &'static str) -> bool {
-        let is_repeatable = self.site.cluster.rehearsals.repeatable().get(name).copied();
+    fn guarantees_success(&self, env: &mut World<'_>, name: &'static str) -> bool {
+        let is_repeatable = self.site.cluster.dry_runs.repeatable().get(name).copied();
         if is_repeatable == Some(false) {
             self.remark(&format!("`{name}` failed after the faults, and was not judged"));
             return false;
-        } else if is_repeatable.is_none() && self.site.rehearsed.is_empty() {
-            self.site.run().operator.unrehearsed = Some(name);
+        } else if is_repeatable.is_none() && self.site.trial_steps.is_empty() {
+            self.site.run().operator.without_dry_run = Some(name);
             env.cut_off(format!("`{name}` needs a dry run"));
         }
         true

@@ -69,7 +69,7 @@ pub(super) enum Duty {
 }
 
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Step {
+pub(super) struct OperatorStep {
     pub task: Task,
     /// The node that the step is about.
     pub target: u8,
@@ -87,9 +87,19 @@ pub(super) struct Step {
     pub completes: Option<&'static str>,
 }
 
-impl Step {
-    pub fn new(task: Task, (machine, target): (u8, u8), duty: Duty) -> Step {
-        Step { task, target, machine, duty, waits: false, failures: 0, began: None, timeouts: 0, completes: None }
+impl OperatorStep {
+    pub fn new(task: Task, (machine, target): (u8, u8), duty: Duty) -> OperatorStep {
+        OperatorStep {
+            task,
+            target,
+            machine,
+            duty,
+            waits: false,
+            failures: 0,
+            began: None,
+            timeouts: 0,
+            completes: None,
+        }
     }
 
     /// Whether it restarts a node of a cluster that goes on serving.
@@ -107,9 +117,9 @@ impl Step {
 #[derive(Clone, Debug, Default)]
 #[allow(clippy::struct_excessive_bools, reason = "independent facts about a run")]
 pub(super) struct Operator {
-    pub steps: VecDeque<Step>,
+    pub steps: VecDeque<OperatorStep>,
     /// The commands that run again after the faults.
-    pub repetitions: Vec<Step>,
+    pub repetitions: Vec<OperatorStep>,
     /// The node that is outside of the cluster once all steps are done, and those that are upgraded then.
     pub outside: Option<u8>,
     pub upgraded: ReplicaSet,
@@ -129,7 +139,7 @@ pub(super) struct Operator {
     /// Whether a repetition was given up.
     pub has_given_up: bool,
     /// The command whose dry run this run has to wait for.
-    pub unrehearsed: Option<&'static str>,
+    pub without_dry_run: Option<&'static str>,
 }
 
 impl Operator {
@@ -142,7 +152,7 @@ impl Operator {
     ) -> Result<(), SkipReason> {
         let (admin, all) = (&cluster.admin, ReplicaSet::first(nodes));
         let run = |name, command: &'static Option<Command>| command.as_ref().map(|command| Task::Run(name, command));
-        let on = |machine, target, task| Step::new(task, (machine, target), Duty::Attempt);
+        let on = |machine, target, task| OperatorStep::new(task, (machine, target), Duty::Attempt);
         let (target, tasks) = match (what, self.outside) {
             _ if self.is_overworked() => return Err(SkipReason::NotAllowed),
             (_, outside) if what.is_named() => {
@@ -183,7 +193,7 @@ impl Operator {
             _ => return Err(SkipReason::NoTarget),
         };
         let member = leader.filter(|leader| *leader != target).unwrap_or((target + 1) % nodes);
-        let step = |task| Step {
+        let step = |task| OperatorStep {
             duty: Duty::Members,
             ..on(if matches!(task, Task::Run(..)) { member } else { target }, target, task)
         };
@@ -210,7 +220,7 @@ impl Operator {
         if let Some(outside) = self.outside.take() {
             let add = cluster.0.admin.add.as_ref().map(|command| Task::Run("add", command));
             let member = leader.filter(|leader| *leader != outside).unwrap_or((outside + 1) % cluster.1);
-            let step = |(task, machine)| Some(Step::new(task?, (machine, outside), Duty::Members));
+            let step = |(task, machine)| Some(OperatorStep::new(task?, (machine, outside), Duty::Members));
             self.steps.extend([(add, member), (Some(Task::Join), outside)].into_iter().filter_map(step));
         }
     }
@@ -221,7 +231,7 @@ impl Operator {
     }
 
     /// The step that is due.
-    pub fn step(&self) -> Option<Step> {
+    pub fn step(&self) -> Option<OperatorStep> {
         self.steps.front().copied()
     }
 
@@ -239,9 +249,9 @@ impl Operator {
         if step.failures == 0 {
             self.slow_since = None;
         }
-        let again = Step::new(step.task, (step.machine, step.target), Duty::Repetition);
+        let again = OperatorStep::new(step.task, (step.machine, step.target), Duty::Repetition);
         let is_own = step.duty == Duty::Attempt && !["", "transfer"].contains(&step.task.name());
-        let is_it = |it: &Step| (it.task.name(), it.target) == (again.task.name(), again.target);
+        let is_it = |it: &OperatorStep| (it.task.name(), it.target) == (again.task.name(), again.target);
         if is_own && !self.insists && !self.repetitions.iter().any(is_it) {
             self.repetitions.push(again);
         }
@@ -272,7 +282,7 @@ impl Operator {
 
     /// The step that is due has ended.
     pub fn done(&mut self, has_succeeded: bool, (cluster, nodes): (&Cluster, u8), leader: Option<u8>) {
-        let is_repeated = |step: &&mut Step| !has_succeeded && (step.duty != Duty::Attempt || self.insists);
+        let is_repeated = |step: &&mut OperatorStep| !has_succeeded && (step.duty != Duty::Attempt || self.insists);
         let Some(step) = self.steps.front_mut().filter(is_repeated) else {
             self.steps.pop_front();
             (self.last_failure, self.slow_since) = (None, None);

@@ -6,8 +6,8 @@ use serde_json::Value;
 use sim::base::time::SECOND;
 use sim::{Case, Time};
 
-use super::file::{Cluster, Rehearsal};
-use super::rehearsal;
+use super::dry_run;
+use super::file::{Cluster, DryRun};
 use super::setup::Setup;
 use crate::process::Pinned;
 
@@ -35,17 +35,17 @@ pub(super) fn speed_of(cluster: &'static Cluster, case: &Case, set_up: SetUp<'_>
 /// The same for a paced case. It is measured once in a process.
 pub(super) fn speed(cluster: &'static Cluster, has_phases: bool, set_up: SetUp<'_>) -> u8 {
     let has_phases = has_phases && !cluster.keys.has_clients();
-    *cluster.rehearsals.speeds[usize::from(has_phases)].get_or_init(|| {
+    *cluster.dry_runs.speeds[usize::from(has_phases)].get_or_init(|| {
         let _pinned = Pinned::anywhere();
         let mut longest = 0;
-        let rehearsal = (has_phases || cluster.keys.is_test).then(|| rehearsal::of(cluster, has_phases).ok()).flatten();
-        match rehearsal {
+        let dry_run = (has_phases || cluster.keys.is_test).then(|| dry_run::of(cluster, has_phases).ok()).flatten();
+        match dry_run {
             // The start includes the first election.
-            Some(rehearsal) => longest = if cluster.usual_nodes() > 1 { rehearsal.startup } else { 0 },
+            Some(dry_run) => longest = if cluster.usual_nodes() > 1 { dry_run.startup } else { 0 },
             // A cluster that fails here fails in the runs, too, where that is a finding.
             None => _ = measure(cluster, set_up, &mut longest),
         }
-        if let Some(Rehearsal { traffic, duration, .. }) = rehearsal.filter(|_| cluster.keys.is_test) {
+        if let Some(DryRun { traffic, duration, .. }) = dry_run.filter(|_| cluster.keys.is_test) {
             // The faults spread over a long test. With phases, they wait for its traffic, so long silences do not count.
             let busy = traffic.windows(2).map(|pair| (pair[1].0 - pair[0].0).min(SECOND)).sum();
             let stretch =

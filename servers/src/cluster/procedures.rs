@@ -11,16 +11,16 @@ use sim::{ActionKind, ReplicaId, ReplicaSet};
 
 use super::file::Cluster;
 use super::node::Version;
-use super::operator::{Duty, Operator, Step, Task};
+use super::operator::{Duty, Operator, OperatorStep, Task};
 
 /// A step of a procedure on this node.
-fn on(node: u8, task: Task) -> Step {
-    Step::new(task, (node, node), Duty::Procedure)
+fn on(node: u8, task: Task) -> OperatorStep {
+    OperatorStep::new(task, (node, node), Duty::Procedure)
 }
 
 /// The same, once all nodes are healthy.
-fn in_turn(node: u8, task: Task) -> Step {
-    Step { waits: true, ..on(node, task) }
+fn in_turn(node: u8, task: Task) -> OperatorStep {
+    OperatorStep { waits: true, ..on(node, task) }
 }
 
 impl Operator {
@@ -38,7 +38,7 @@ impl Operator {
         let upgradable = || from_target.clone().filter(|id| cluster.role(*id, nodes).upgrade.is_some());
         let is_upgraded = |upgraded: ReplicaSet| upgradable().all(|id| upgraded.has(ReplicaId(id)));
         let stage = |id| cluster.role(id, nodes).upgrade_stage;
-        let mut steps: Vec<Step> = match named {
+        let mut steps: Vec<OperatorStep> = match named {
             ActionKind::RollingUpgrade { count, .. } => {
                 let mut next: Vec<_> = upgradable().filter(|id| !self.upgraded.has(ReplicaId(*id))).collect();
                 next.sort_by_key(|id| stage(*id));
@@ -90,7 +90,7 @@ impl Operator {
 }
 
 /// A role without the command `restore` begins with `prepare`, unless no fault may hit it.
-fn restore((cluster, nodes): (&'static Cluster, u8), target: u8) -> Option<Vec<Step>> {
+fn restore((cluster, nodes): (&'static Cluster, u8), target: u8) -> Option<Vec<OperatorStep>> {
     let backup = cluster.backup()?;
     let command = |id| cluster.role(id, nodes).restore.as_ref();
     let emptied = || (0..nodes).filter(|id| command(*id).is_some() || !cluster.roster.exempt.has(ReplicaId(*id)));
@@ -100,14 +100,14 @@ fn restore((cluster, nodes): (&'static Cluster, u8), target: u8) -> Option<Vec<S
         vec![on(target, Task::BackUp(backup))]
     };
     // The clients go on for a while, so that the restore takes some of their writes back.
-    steps.extend(emptied().enumerate().map(|(place, id)| Step { waits: place == 0, ..on(id, Task::Wipe) }));
+    steps.extend(emptied().enumerate().map(|(place, id)| OperatorStep { waits: place == 0, ..on(id, Task::Wipe) }));
     steps.push(on(target, Task::Rewind));
     steps.extend((0..nodes).filter_map(|id| Some(on(id, Task::Restore(command(id)?)))));
     steps.extend(emptied().map(|id| on(id, Task::Start(Version::First))));
     Some(steps)
 }
 
-fn lost_quorum((cluster, nodes): (&'static Cluster, u8), survivor: u8) -> Option<Vec<Step>> {
+fn lost_quorum((cluster, nodes): (&'static Cluster, u8), survivor: u8) -> Option<Vec<OperatorStep>> {
     let command = cluster.role(survivor, nodes).lost_quorum.as_ref()?;
     let role = |id| cluster.role_of_machine(id, nodes);
     let lost = || (0..nodes).filter(|id| *id != survivor && role(*id) == role(survivor));
@@ -117,8 +117,8 @@ fn lost_quorum((cluster, nodes): (&'static Cluster, u8), survivor: u8) -> Option
     let commands = [("add", &cluster.admin.add), ("replace", &cluster.admin.replace)];
     let add = commands.into_iter().find_map(|(name, command)| Some(Task::Run(name, command.as_ref()?)));
     for id in lost() {
-        steps.extend(add.map(|add| Step { target: id, ..in_turn(survivor, add) }));
-        steps.push(Step { waits: add.is_none(), ..on(id, Task::Join) });
+        steps.extend(add.map(|add| OperatorStep { target: id, ..in_turn(survivor, add) }));
+        steps.push(OperatorStep { waits: add.is_none(), ..on(id, Task::Join) });
     }
     Some(steps)
 }

@@ -86,7 +86,7 @@ pub(super) enum Chore {
     /// Make a read-only disk writable again.
     Remount,
     /// Give a process the step that it waits for.
-    Step,
+    OperatorStep,
 }
 
 /// A machine of a cluster of servers. Only the world of a [cluster file](super::describe) can run it.

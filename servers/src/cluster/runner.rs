@@ -33,8 +33,8 @@ impl ClusterRunner {
     }
 
     /// The command whose dry run the last run has stopped for.
-    fn unrehearsed(&self) -> Option<&'static str> {
-        self.site.run().operator.unrehearsed.take()
+    fn without_dry_run(&self) -> Option<&'static str> {
+        self.site.run().operator.without_dry_run.take()
     }
 }
 
@@ -53,8 +53,8 @@ impl Runner for ClusterRunner {
         self.site.shared.survey.iter().for_each(|survey| survey.begin_run());
         self.site.is_recorded.set(options.record);
         let mut outcome = self.world.run(case, options);
-        while let Some(name) = self.unrehearsed() {
-            checking(|| trial::rehearse_command(self.site.cluster, name));
+        while let Some(name) = self.without_dry_run() {
+            checking(|| trial::dry_run_command(self.site.cluster, name));
             outcome = self.world.run(case, options);
         }
         if let Verdict::Violated(violation) = &mut outcome.verdict {

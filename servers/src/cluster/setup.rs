@@ -35,7 +35,7 @@ const DATA_ERRORS: [u64; 2] = [20, 22];
 /// A test is rehearsed with the delay of the neutral scenarios. With a longer one, it would end before the fault that
 /// is aimed at it.
 const DELAY_OF_TEST: Time = 3 * MILLISECOND / 10;
-/// The longest time for which the set-up waits for a report that the rehearsal has seen.
+/// The longest time for which the set-up waits for a report that the dry run has seen.
 const REPORT_MAX: Time = 600 * SECOND;
 
 /// What the processes have done so far, and when.

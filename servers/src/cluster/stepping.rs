@@ -26,7 +26,7 @@ impl Servers {
         let span = time_to_step(env).or_else(|| self.time_to_end(env));
         match span {
             Some(0) => self.hand_out(env, command),
-            Some(span) => self.schedule(env, Chore::Step, span),
+            Some(span) => self.schedule(env, Chore::OperatorStep, span),
             None if self.is_of_driver() => self.end_cued_faults(env),
             None => {}
         }

@@ -10,12 +10,12 @@ use sim::world::plan_clock::{end_faults, faults_so_far};
 use sim::world::recovery::moment;
 use sim::{Invariant, Time};
 
+use super::dry_run;
 use super::ending::rule_of;
 use super::file::Work;
 use super::invariants::{TestPasses, report_test_pass};
 use super::node::{Ended, Exit, Purpose};
 use super::recovery::test::{HANGS, Test, TestState};
-use super::rehearsal;
 use super::replica::{Chore, Servers, World};
 use crate::kernel::Ending;
 
@@ -66,8 +66,8 @@ impl Servers {
             return false;
         }
         // Only a file with `expected_errors` says that its test can run twice. In others, a second run might break a
-        // stated property, which no rehearsal would show.
-        let may = keys.expected_errors.is_some() || has_no_statement && rehearsal::is_repeatable(self.site.cluster);
+        // stated property, which no dry run would show.
+        let may = keys.expected_errors.is_some() || has_no_statement && dry_run::is_repeatable(self.site.cluster);
         if !may && !self.with_test(|test| test.has_asked()) {
             self.remark(UNCHECKED);
         }
@@ -111,7 +111,7 @@ impl Servers {
     /// A test that times its own faults has done so.
     pub(super) fn end_cued_faults(&self, env: &mut World<'_>) {
         let has_cues =
-            || self.site.run().has_phases && rehearsal::of(self.site.cluster, true).is_ok_and(|it| it.has_cues);
+            || self.site.run().has_phases && dry_run::of(self.site.cluster, true).is_ok_and(|it| it.has_cues);
         if moment(env).phase == RunPhase::Faults && self.site.cluster.keys.is_test && has_cues() {
             end_faults(env);
         }
@@ -132,15 +132,15 @@ impl Servers {
     /// What an attempt that has exited with 0 lacks, of the work that the test does each time without faults.
     fn shortfall(&self, env: &World<'_>) -> Option<String> {
         let cluster = self.site.cluster;
-        if !self.site.run().has_phases || faults_so_far(env) == 0 || !self.site.owes_service() {
+        if !self.site.run().has_phases || faults_so_far(env) == 0 || !self.site.guarantees_service() {
             return None;
         }
         let away = moment(env).absent;
-        let lack = |rehearsed: Work| self.node.work().shortfall(&rehearsed, cluster, self.node.place.nodes, away);
-        let first = rehearsal::of(cluster, true).ok().filter(|it| it.has_passed)?.work;
+        let lack = |dry_run: Work| self.node.work().shortfall(&dry_run, cluster, self.node.place.nodes, away);
+        let first = dry_run::of(cluster, true).ok().filter(|it| it.has_passed)?.work;
         lack(first)?;
         // Without a second attempt to clear it, a test that has merely done less under faults has still passed.
-        let second = rehearsal::repetition(cluster).filter(|it| !it.has_broken_check);
+        let second = dry_run::repetition(cluster).filter(|it| !it.has_broken_check);
         lack(second.unwrap_or(Work { requests: 0, checks: 0, ..first }))
     }
 
@@ -148,7 +148,7 @@ impl Servers {
         if !is_repetition {
             self.remark(&format!("the test exited with 0 under faults, but {lack}"));
             // Otherwise no check has held, so the run is vacuous.
-            let can_repeat = rehearsal::repetition(self.site.cluster).is_some_and(|it| !it.has_broken_check);
+            let can_repeat = dry_run::repetition(self.site.cluster).is_some_and(|it| !it.has_broken_check);
             return if can_repeat { TestState::Due } else { TestState::Over };
         } else if !self.with_test(|test| test.is_last_attempt) {
             return TestState::Due;
@@ -212,7 +212,7 @@ impl Servers {
         let is_probe = has_passed && self.site.cluster.keys.expected_errors.is_none();
         let is_unserved = || ended.failures(now)[0].may_be_of_fault(ended.has_failed_call || ended.follows_failed_call);
         let excuse = self.excuse(ended, now).or_else(|| (is_probe && is_unserved()).then(|| ended.error_in_words(now)));
-        if !self.site.owes_service() {
+        if !self.site.guarantees_service() {
             return TestState::Over;
         } else if is_probe && excuse.is_none() {
             self.remark(UNCHECKED);
@@ -224,7 +224,7 @@ impl Servers {
         if had_left_state && excuse.is_none() || is_recovering {
             return TestState::Due;
         }
-        let is_repeatable = rehearsal::is_repeatable(self.site.cluster);
+        let is_repeatable = dry_run::is_repeatable(self.site.cluster);
         if !is_repeatable && has_passed {
             self.remark("nothing checked the last restart, since the test cannot run twice");
         } else if !is_repeatable {

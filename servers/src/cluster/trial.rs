@@ -12,10 +12,10 @@ use sim::world::calls::MISFIT;
 use sim::{Action, ActionKind, Case, ReplicaId, ReplicaSet, RunOptions, System, Target, Verdict, When};
 
 use super::deployment::Site;
+use super::dry_run;
 use super::file::{Cluster, Command};
 use super::invariants::INVALID_MESSAGE;
-use super::operator::{Duty, Step, Task};
-use super::rehearsal;
+use super::operator::{Duty, OperatorStep, Task};
 use super::replica::Servers;
 use super::setup::Setup;
 use super::shared::Shared;
@@ -48,7 +48,7 @@ fn procedures(cluster: &Cluster) -> Vec<Vec<ActionKind>> {
 
 /// Finds out whether a command of `[admin]` always works in a healthy cluster: after the other commands, on each node,
 /// under another leader, and with nothing left to do.
-pub(super) fn rehearse_command(cluster: &'static Cluster, name: &'static str) {
+pub(super) fn dry_run_command(cluster: &'static Cluster, name: &'static str) {
     let scenario =
         Scenario::find("partition").expect("it is built in").of_system::<Servers>().in_layout(cluster.layout());
     let mut case = scenario.random_case(Servers::NAME, &[], 0);
@@ -58,16 +58,17 @@ pub(super) fn rehearse_command(cluster: &'static Cluster, name: &'static str) {
     (case.config.workload.requests, case.config.heal_at) = (20, 4 * FAILOVER);
     let mut site = Site::new(cluster);
     let (own, others): (Vec<_>, _) = cluster.admin.custom.iter().partition(|(own, _)| own == name);
-    let step =
-        |(name, command): &'static (String, Command), id, duty| Step::new(Task::Run(name, command), (id, id), duty);
-    site.rehearsed.extend(others.into_iter().map(|it| step(it, 0, Duty::Attempt)));
+    let step = |(name, command): &'static (String, Command), id, duty| {
+        OperatorStep::new(Task::Run(name, command), (id, id), duty)
+    };
+    site.trial_steps.extend(others.into_iter().map(|it| step(it, 0, Duty::Attempt)));
     let nodes = [0, 0].into_iter().chain(0..cluster.usual_nodes());
-    site.rehearsed.extend(nodes.map(|id| step(own[0], id, Duty::Repetition)));
+    site.trial_steps.extend(nodes.map(|id| step(own[0], id, Duty::Repetition)));
     let site = Rc::new(site);
     site.world().run(&case, RunOptions::PLAIN);
     let operator = &site.run().operator;
     let is_done = operator.repetitions.is_empty() && operator.step().is_none() && !operator.has_given_up;
-    cluster.rehearsals.repeatable().insert(name, is_done);
+    cluster.dry_runs.repeatable().insert(name, is_done);
 }
 
 /// Returns whether all invariants have held.
@@ -106,10 +107,10 @@ fn try_actions(cluster: &'static Cluster, actions: Vec<ActionKind>) -> Result<bo
     }
 }
 
-/// Whether the rehearsal has shown all that a trial would: a test has passed, and the file has no other command to try.
-pub(super) fn is_rehearsed(cluster: &'static Cluster) -> bool {
+/// Whether the dry run has shown all that a trial would: a test has passed, and the file has no other command to try.
+pub(super) fn has_dry_run(cluster: &'static Cluster) -> bool {
     let is_only_a_test = cluster.keys.is_test && cluster.keys.final_check.is_none() && operations(cluster).is_empty();
-    is_only_a_test && !cluster.roster.has_health_check && rehearsal::of(cluster, true).is_ok_and(|it| it.has_passed)
+    is_only_a_test && !cluster.roster.has_health_check && dry_run::of(cluster, true).is_ok_and(|it| it.has_passed)
 }
 
 /// The node that is known to lead after the set-up of so many machines. Usually the trial has made that set-up.

@@ -1,13 +1,13 @@
 //! Lays the faults over the work of a test, a driver or a program. A plan has a fixed length, so each run chooses a
-//! stretch of the traffic that the rehearsal has seen, and its plan waits for that stretch.
+//! stretch of the traffic that the dry run has seen, and its plan waits for that stretch.
 
 use sim::base::random::{below, prf};
 use sim::base::time::{MILLISECOND, SECOND};
 use sim::{ActionKind, Case, Time, When};
 
-use super::file::{Cluster, Rehearsal};
+use super::file::{Cluster, DryRun};
 
-/// A scenario's network and disks may be this many times as slow as those of the rehearsal.
+/// A scenario's network and disks may be this many times as slow as those of the dry run.
 const SLOWDOWN_MAX: Time = 10;
 /// A silence of this length ends a stretch of traffic.
 const SILENCE: Time = SECOND;
@@ -87,11 +87,11 @@ pub(super) fn lead_in(case: &Case, span: Time) -> Time {
 pub(super) fn plan(
     cluster: &Cluster,
     case: &Case,
-    rehearsal: &Rehearsal,
+    dry_run: &DryRun,
     (speed, has_phases): (Time, bool),
 ) -> (Option<TestTimes>, Option<Window>) {
     let length = case.config.heal_at * speed;
-    let all = stretches(if has_phases { &rehearsal.traffic } else { &[] }, length);
+    let all = stretches(if has_phases { &dry_run.traffic } else { &[] }, length);
     let choice = prf(case.seed, 0, 0, 2);
     let window = |stretch: &Stretch, at| Window {
         requests: stretch.request,
@@ -100,16 +100,16 @@ pub(super) fn plan(
     };
     if !cluster.keys.is_test {
         // The work of a program may precede its first check, or begin with it.
-        let late = rehearsal.first_check.filter(|at| *at > length && choice.is_multiple_of(2));
+        let late = dry_run.first_check.filter(|at| *at > length && choice.is_multiple_of(2));
         let of_check = late.map(|at| Window { requests: u64::MAX, deadline: at / speed, at: 0 });
         return (None, of_check.or(all.first().filter(|it| it.begin > length / 8).map(|it| window(it, 0))));
     }
-    let latencies = if has_phases { rehearsal.traffic.len() as Time * MILLISECOND } else { 0 };
-    let duration_max = SLOWDOWN_MAX * (rehearsal.duration + latencies);
+    let latencies = if has_phases { dry_run.traffic.len() as Time * MILLISECOND } else { 0 };
+    let duration_max = SLOWDOWN_MAX * (dry_run.duration + latencies);
     let chosen = all.get(below(choice, all.len().max(1) as u64) as usize).copied();
-    let chosen = chosen.map(|it| it.part(&rehearsal.traffic, length / 6, prf(case.seed, 1, 0, 2)));
-    let start = lead_in(case, chosen.map_or(rehearsal.duration, |it| it.length) / speed);
-    let window = chosen.filter(|it| it.begin > AT_ONCE || rehearsal.setup_end.of_driver).map(|it| window(&it, start));
+    let chosen = chosen.map(|it| it.part(&dry_run.traffic, length / 6, prf(case.seed, 1, 0, 2)));
+    let start = lead_in(case, chosen.map_or(dry_run.duration, |it| it.length) / speed);
+    let window = chosen.filter(|it| it.begin > AT_ONCE || dry_run.setup_end.of_driver).map(|it| window(&it, start));
     (Some(TestTimes { start: if window.is_some() { 0 } else { start }, duration_max }), window)
 }
 

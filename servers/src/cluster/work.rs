@@ -1,4 +1,4 @@
-//! Compares the work of a test with that of its rehearsal. An exit code of 0 is no evidence: a test that skips itself
+//! Compares the work of a test with that of its dry run. An exit code of 0 is no evidence: a test that skips itself
 //! has it, too.
 
 use std::sync::LazyLock;
@@ -14,7 +14,7 @@ use crate::model::tcp::Segment;
 
 /// The line with which vopr's plugin for pytest reports a skipped test.
 pub(super) const SKIPPED: &str = "vopr skipped";
-/// A test that sends this many times fewer requests than in its rehearsal has left most of its work out.
+/// A test that sends this many times fewer requests than in its dry run has left most of its work out.
 const SHRINKAGE: u64 = 3;
 
 /// The lines with which runners report one skipped test, or the number of all.
@@ -78,26 +78,25 @@ impl Work {
     }
 
     /// What this work lacks of the rehearsed one. Any node of a role may answer, and those that are `away` need not.
-    pub(super) fn shortfall(&self, rehearsed: &Work, cluster: &Cluster, nodes: u8, away: ReplicaSet) -> Option<String> {
+    pub(super) fn shortfall(&self, dry_run: &Work, cluster: &Cluster, nodes: u8, away: ReplicaSet) -> Option<String> {
         let is_silent = |id: &ReplicaId| {
             let role = &cluster.role(id.0, nodes).name;
             let peers: u8 = (0..nodes).filter(|it| cluster.role(*it, nodes).name == *role).map(|it| 1 << it).sum();
             let answering = self.answering();
-            rehearsed.answering() & peers != 0 && answering & peers == 0 && (!away.has(*id) || answering == 0)
+            dry_run.answering() & peers != 0 && answering & peers == 0 && (!away.has(*id) || answering == 0)
         };
         // A test that works for a fixed time makes fewer requests on a slower network. Its start and its end take as long
         // if it skips itself, so they do not count.
-        let usual = rehearsed.last - rehearsed.first;
+        let usual = dry_run.last - dry_run.first;
         let is_timed = usual >= SECOND / 20 && (usual * 4 / 5..usual * 2).contains(&(self.last - self.first));
         if let Some(id) = ReplicaSet(self.asked).and(ReplicaSet::first(nodes)).iter().find(is_silent) {
             Some(format!("got no answer from {}", cluster.roster.name(id.0)))
-        } else if self.skipped > rehearsed.skipped {
+        } else if self.skipped > dry_run.skipped {
             Some("skipped tests that run without faults".into())
-        } else if self.checks == 0 && rehearsed.checks > 0 {
+        } else if self.checks == 0 && dry_run.checks > 0 {
             Some("stated none of its checks".into())
         } else {
-            (self.requests * SHRINKAGE < rehearsed.requests && !is_timed)
-                .then(|| "left out most of its requests".into())
+            (self.requests * SHRINKAGE < dry_run.requests && !is_timed).then(|| "left out most of its requests".into())
         }
     }
 }

@@ -26,7 +26,7 @@ pub(crate) enum PointKind {
     Other,
     /// Before or after an atomic instruction, or a call that takes or releases a lock.
     Lock,
-    Entry,
+    FunctionEntry,
 }
 
 pub(crate) struct Body {
@@ -170,7 +170,7 @@ impl Bodies {
 
     pub fn points<'a>(&self, body: &'a Body) -> &'a BTreeMap<u64, PointKind> {
         body.points.get_or_init(|| {
-            let mut points = BTreeMap::from([(body.entry, PointKind::Entry)]);
+            let mut points = BTreeMap::from([(body.entry, PointKind::FunctionEntry)]);
             for pair in self.instructions(&body.range).unwrap_or_default().windows(2) {
                 let after = self.kind_of(&pair[0]).filter(|it| *it == PointKind::Lock || is_call(&pair[0]));
                 if let Some(kind) = after.max(self.kind_of(&pair[1])).filter(|_| self.can_step(pair[1].ip())) {

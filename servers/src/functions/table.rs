@@ -11,7 +11,7 @@ use super::sections::Code;
 
 /// The first instruction of a function. A generic function has several.
 #[derive(Clone, Copy)]
-pub(crate) struct Entry {
+pub(crate) struct FunctionEntry {
     /// Where it is linked.
     pub address: u64,
     /// The byte that a breakpoint replaces.
@@ -24,7 +24,7 @@ pub(crate) struct Entry {
 pub(crate) struct Table {
     pub functions: Arc<Functions>,
     /// In the order of their addresses.
-    pub entries: Vec<Entry>,
+    pub entries: Vec<FunctionEntry>,
     by_site: BTreeSet<(Label, usize)>,
 }
 
@@ -50,7 +50,7 @@ impl Table {
                     if functions.names.last() != Some(&name) {
                         functions.names.push(name);
                     }
-                    entries.push(Entry { address, byte, function: functions.names.len() - 1, site });
+                    entries.push(FunctionEntry { address, byte, function: functions.names.len() - 1, site });
                 }
                 entries.sort_by_key(|entry| entry.address);
                 functions.digest = format!("{:.16}", digest.finalize().to_hex());

@@ -201,7 +201,7 @@ struct Thread {
     /// How many bytes its call has written so far.
     written: usize,
     /// The site that its call is, and whether a fault lets the call write only some of its bytes.
-    step: Option<sites::Step>,
+    step: Option<sites::NodeStep>,
     is_cut_short: bool,
     /// Whether it was decided if a rule holds it before its call.
     has_passed_point: bool,

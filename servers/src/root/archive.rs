@@ -25,7 +25,7 @@ const INDEX_BYTES_MAX: usize = 1 << 30;
 const COMPRESSED: [&[u8]; 4] = [b"\x1F\x8B", b"\xFD7zX", b"\x28\xB5\x2F\xFD", b"BZh"];
 
 #[derive(Clone, Debug)]
-struct Entry {
+struct ArchiveEntry {
     metadata: Metadata,
     /// Where its content begins, if the archive has that.
     position: Option<u64>,
@@ -35,7 +35,7 @@ struct Entry {
 #[derive(Debug)]
 pub(super) struct Archive {
     pub path: PathBuf,
-    entries: BTreeMap<Vec<u8>, Entry>,
+    entries: BTreeMap<Vec<u8>, ArchiveEntry>,
     contents: Mutex<Contents>,
 }
 
@@ -59,7 +59,7 @@ fn paths_to(name: &[u8]) -> io::Result<Vec<Vec<u8>>> {
     Ok(paths)
 }
 
-fn regular(entry: &mut tar::Entry<'_, &File>) -> io::Result<Entry> {
+fn regular(entry: &mut tar::Entry<'_, &File>) -> io::Result<ArchiveEntry> {
     let notes: Vec<_> = entry.pax_extensions()?.into_iter().flatten().flatten().flat_map(|note| note.value()).collect();
     let size_after = |start| notes.iter().find_map(|note| note.strip_prefix(start)?.parse::<u64>().ok());
     let withheld = size_after(WITHHELD);
@@ -70,7 +70,7 @@ fn regular(entry: &mut tar::Entry<'_, &File>) -> io::Result<Entry> {
         modified: entry.header().mtime()?,
         ..Metadata::default()
     };
-    Ok(Entry {
+    Ok(ArchiveEntry {
         metadata,
         position: left_out.is_none().then(|| entry.raw_file_position()),
         is_withheld: withheld.is_some(),
@@ -82,16 +82,16 @@ fn owner(header: &tar::Header) -> Option<Owner> {
     (header.username_bytes() != Some(NO_OWNER.as_bytes())).then_some(ids)
 }
 
-fn index(file: &File) -> io::Result<BTreeMap<Vec<u8>, Entry>> {
-    let plain = |metadata| Entry { metadata, position: None, is_withheld: false };
+fn index(file: &File) -> io::Result<BTreeMap<Vec<u8>, ArchiveEntry>> {
+    let plain = |metadata| ArchiveEntry { metadata, position: None, is_withheld: false };
     let length = file.metadata()?.len();
-    let mut entries = BTreeMap::<_, Entry>::new();
+    let mut entries = BTreeMap::<_, ArchiveEntry>::new();
     let mut bytes = 0;
     for entry in tar::Archive::new(file).entries_with_seek()? {
         let mut entry = entry?;
         let mut paths = paths_to(&entry.path_bytes())?;
         let target = entry.link_name_bytes().unwrap_or_default().into_owned();
-        bytes += paths.iter().map(Vec::len).sum::<usize>() + size_of::<Entry>();
+        bytes += paths.iter().map(Vec::len).sum::<usize>() + size_of::<ArchiveEntry>();
         let Some(path) = paths.pop().filter(|_| !paths.is_empty()) else { continue };
         let wrong = |why| io::Error::other(format!("{} {why}", path.escape_ascii()));
         let mut found = match entry.header().entry_type() {
@@ -158,7 +158,7 @@ impl Archive {
 
     /// A regular file, with the name that Linux gives it.
     pub fn open(&self, path: &[u8]) -> Result<(Arc<File>, PathBuf), OpenError> {
-        let Some(&Entry { position: Some(position), ref metadata, .. }) = self.entries.get(path) else {
+        let Some(&ArchiveEntry { position: Some(position), ref metadata, .. }) = self.entries.get(path) else {
             return Err(OpenError::NotPacked);
         };
         let Contents { archive, in_memory } = &mut *self.contents.lock().unwrap_or_else(PoisonError::into_inner);

@@ -9,7 +9,7 @@ pub(crate) type Sizes = BTreeMap<u128, u128>;
 
 /// A number with its count, and the sum and the greatest common divisor of all numbers up to it.
 #[derive(Clone, Copy, Default)]
-struct Row {
+struct SumRow {
     size: u128,
     count: u128,
     total: u128,
@@ -23,9 +23,9 @@ fn divisor(one: u128, other: u128) -> u128 {
 /// The search is depth first, and takes as many of the largest numbers as fit.
 pub(crate) fn has_sum(sizes: &Sizes, sum: u128, budget: &mut Budget) -> Result<bool, GaveUp> {
     let mut rows = Vec::with_capacity(sizes.len());
-    let mut last = Row::default();
+    let mut last = SumRow::default();
     for (&size, &count) in sizes {
-        last = Row { size, count, total: last.total + size * count, divisor: divisor(size, last.divisor) };
+        last = SumRow { size, count, total: last.total + size * count, divisor: divisor(size, last.divisor) };
         rows.push(last);
     }
     let Some(complement) = last.total.checked_sub(sum) else { return Ok(false) };

@@ -46,7 +46,7 @@ pub(crate) fn as_hardening(name: &'static str) -> &'static str {
 /// The guarantees of a run of this cluster. `liars` is the number of replicas that made well-formed false claims; lies
 /// that only contradict themselves do not count. `equivocated` says whether a primary equivocated, and `damaged_beyond`
 /// whether the disks were damaged beyond the damage budget.
-pub fn owed(cluster: &Cluster, liars: u32, equivocated: bool, damaged_beyond: bool) -> Guarantees {
+pub fn guaranteed(cluster: &Cluster, liars: u32, equivocated: bool, damaged_beyond: bool) -> Guarantees {
     let [members, replication, view_change] =
         [cluster.size(), cluster.replication_quorum, cluster.view_change_quorum].map(u32::from);
     let outvoted = 2 * replication + view_change > 2 * (members + liars);
@@ -56,7 +56,7 @@ pub fn owed(cluster: &Cluster, liars: u32, equivocated: bool, damaged_beyond: bo
 }
 
 /// Whether a violation of the invariant with this name is a failure of the run. Otherwise it is beyond the promise.
-pub fn enforced(name: &str, owed: Guarantees) -> bool {
+pub fn enforced(name: &str, guaranteed: Guarantees) -> bool {
     match name {
         no_panic::NAME
         | resource_limits::NAME
@@ -65,8 +65,8 @@ pub fn enforced(name: &str, owed: Guarantees) -> bool {
         | bft::LOCKING
         | bft::CERTIFICATE
         | bft::ACCOUNTABILITY => true,
-        liveness::NAME | livelock::NAME => owed.liveness,
-        _ => owed.safety,
+        liveness::NAME | livelock::NAME => guaranteed.liveness,
+        _ => guaranteed.safety,
     }
 }
 
@@ -84,27 +84,28 @@ mod tests {
     }
 
     #[test]
-    fn crashes_alone_leave_everything_owed() {
+    fn crashes_alone_leave_everything_guaranteed() {
         for (n, r, v) in [(1, 1, 1), (3, 2, 2), (5, 3, 3), (5, 2, 4), (8, 5, 5)] {
-            assert_eq!(owed(&cluster(n, r, v), 0, false, false), ALL, "{n} {r} {v}");
+            assert_eq!(guaranteed(&cluster(n, r, v), 0, false, false), ALL, "{n} {r} {v}");
         }
-        assert_eq!(owed(&cluster(4, 2, 2), 0, false, false), NONE, "quorums that do not meet promise nothing");
+        assert_eq!(guaranteed(&cluster(4, 2, 2), 0, false, false), NONE, "quorums that do not meet promise nothing");
     }
 
     #[test]
     fn one_liar_needs_larger_quorums() {
-        assert_eq!(owed(&cluster(3, 2, 2), 1, false, false), NONE);
-        assert_eq!(owed(&cluster(5, 3, 3), 1, false, false), NONE);
-        assert_eq!(owed(&cluster(5, 4, 4), 1, false, false), ALL);
-        assert_eq!(owed(&cluster(5, 4, 4), 2, false, false), NONE);
-        assert_eq!(owed(&cluster(5, 5, 4), 1, false, false), Guarantees { safety: true, liveness: false });
+        assert_eq!(guaranteed(&cluster(3, 2, 2), 1, false, false), NONE);
+        assert_eq!(guaranteed(&cluster(5, 3, 3), 1, false, false), NONE);
+        assert_eq!(guaranteed(&cluster(5, 4, 4), 1, false, false), ALL);
+        assert_eq!(guaranteed(&cluster(5, 4, 4), 2, false, false), NONE);
+        assert_eq!(guaranteed(&cluster(5, 5, 4), 1, false, false), Guarantees { safety: true, liveness: false });
     }
 
     #[test]
-    fn equivocation_and_too_much_damage_leave_only_what_is_always_owed() {
-        for owed in [owed(&cluster(5, 4, 4), 1, true, false), owed(&cluster(3, 2, 2), 0, false, true)] {
-            assert_eq!(owed, NONE);
-            let enforced: Vec<_> = NAMES.iter().filter(|name| enforced(name, owed)).collect();
+    fn equivocation_and_too_much_damage_leave_only_what_is_always_guaranteed() {
+        for guaranteed in [guaranteed(&cluster(5, 4, 4), 1, true, false), guaranteed(&cluster(3, 2, 2), 0, false, true)]
+        {
+            assert_eq!(guaranteed, NONE);
+            let enforced: Vec<_> = NAMES.iter().filter(|name| enforced(name, guaranteed)).collect();
             assert_eq!(enforced, [&resource_limits::NAME, &no_panic::NAME]);
         }
     }
@@ -112,14 +113,14 @@ mod tests {
     #[test]
     fn larger_quorums_survive_equivocation() {
         for (n, r, v) in [(6, 5, 5), (7, 6, 6), (7, 6, 5)] {
-            assert_eq!(owed(&cluster(n, r, v), 1, true, false), ALL, "{n} {r} {v}");
+            assert_eq!(guaranteed(&cluster(n, r, v), 1, true, false), ALL, "{n} {r} {v}");
         }
-        assert_eq!(owed(&cluster(7, 5, 5), 1, true, false), NONE);
-        assert_eq!(owed(&cluster(7, 6, 6), 2, true, false), NONE);
+        assert_eq!(guaranteed(&cluster(7, 5, 5), 1, true, false), NONE);
+        assert_eq!(guaranteed(&cluster(7, 6, 6), 2, true, false), NONE);
     }
 
     #[test]
-    fn every_invariant_is_enforced_where_all_is_owed() {
+    fn every_invariant_is_enforced_where_all_is_guaranteed() {
         assert!(NAMES.iter().all(|name| enforced(name, ALL)));
         assert!(!enforced("liveness", Guarantees { safety: true, liveness: false }));
         assert!(enforced("vsr_agreement", Guarantees { safety: true, liveness: false }));

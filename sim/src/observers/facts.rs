@@ -113,7 +113,7 @@ impl RoundSteps {
 
 /// What the replica did in one event.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Deeds {
+pub(crate) struct SiteKinds {
     pub replica: Option<ReplicaId>,
     kinds: u128,
     /// The kinds of the messages that it sent, one bit each.
@@ -126,7 +126,7 @@ pub(crate) struct Deeds {
     pub has_twins: bool,
 }
 
-impl Deeds {
+impl SiteKinds {
     #[inline]
     pub fn observe(&mut self, seen: &Seen) {
         // The world reports these, and of any replica.
@@ -207,7 +207,7 @@ impl FactFinder {
     pub fn after(
         &mut self,
         id: ReplicaId,
-        (deeds, steps): (&Deeds, RoundSteps),
+        (site_kinds, steps): (&SiteKinds, RoundSteps),
         unsynced: u8,
         cluster: &ClusterView,
     ) -> Facts {
@@ -215,10 +215,14 @@ impl FactFinder {
         let mut stated = Stated::default();
         stated.state(RARE.map(|(step, _)| steps.has(step)));
         stated.state(USUAL.map(|(step, _)| steps.has(step)));
-        stated.state(OTHER_REPORTS.map(|kinds| deeds.kinds & kinds != 0));
-        stated.state([deeds.sender.is_some_and(|sender| cluster.liars.has(sender)), deeds.is_lied_to, deeds.has_twins]);
-        stated.state(MESSAGES.map(|kind| deeds.received == Some(kind)));
-        stated.state(MESSAGES.map(|kind| deeds.sent >> kind as u32 & 1 == 1));
+        stated.state(OTHER_REPORTS.map(|kinds| site_kinds.kinds & kinds != 0));
+        stated.state([
+            site_kinds.sender.is_some_and(|sender| cluster.liars.has(sender)),
+            site_kinds.is_lied_to,
+            site_kinds.has_twins,
+        ]);
+        stated.state(MESSAGES.map(|kind| site_kinds.received == Some(kind)));
+        stated.state(MESSAGES.map(|kind| site_kinds.sent >> kind as u32 & 1 == 1));
         stated.state(RARE.map(|(step, _)| recent.steps.has(step)));
         stated.state([recent.steps.has(RoundStep::StateArrived), recent.has_lost_writes, recent.has_taken_a_lie]);
         stated.state(ZONES.map(|zones| unsynced & zones != 0));
@@ -229,7 +233,7 @@ impl FactFinder {
         } else {
             recent.steps.0 |= steps.0;
         }
-        recent.has_taken_a_lie |= deeds.is_lied_to && deeds.kinds & kinds::REJECTED == 0;
+        recent.has_taken_a_lie |= site_kinds.is_lied_to && site_kinds.kinds & kinds::REJECTED == 0;
 
         let replica = Member::of(id, cluster);
         stated.state(replica.role(cluster));

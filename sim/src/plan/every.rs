@@ -1,4 +1,4 @@
-//! The moments of a standing rule: an action that repeats, such as "at about every third start of a view".
+//! The moments of a repeating fault: an action that repeats, such as "at about every third start of a view".
 //!
 //! Only a plan has rules. A scenario turns each into single actions when it builds the case (`scenarios/src/standing.rs`).
 

@@ -12,21 +12,25 @@ use crate::history::import::{Import, Importable, Importer};
 type Made = (Clients, Box<dyn Import>);
 
 #[derive(Debug)]
-struct Entry {
+struct NamedWorkload {
     names: &'static [&'static str],
     /// Its consistency levels; the first is the default.
     levels: &'static [&'static str],
     make: fn(&str) -> Made,
 }
 
-const fn entry(names: &'static [&'static str], levels: &'static [&'static str], make: fn(&str) -> Made) -> Entry {
-    Entry { names, levels, make }
+const fn entry(
+    names: &'static [&'static str],
+    levels: &'static [&'static str],
+    make: fn(&str) -> Made,
+) -> NamedWorkload {
+    NamedWorkload { names, levels, make }
 }
 
 const EVENTUAL: &[&str] = &["eventual", "strong", "linearizable"];
 const STRONG: &[&str] = &["strong", "eventual", "linearizable"];
 
-const ALL: &[Entry] = &[
+const ALL: &[NamedWorkload] = &[
     entry(&["register", "lin-kv", "cas-register"], &["linearizable", "sequential"], |level| {
         made(if level == "sequential" { Register::sequential() } else { Register::linearizable() })
     }),
@@ -104,7 +108,7 @@ fn counter(level: &str) -> Counter {
 /// A built-in workload at a consistency level.
 #[derive(Clone, Copy, Debug)]
 pub struct Named {
-    entry: &'static Entry,
+    entry: &'static NamedWorkload,
     level: Option<&'static str>,
 }
 

@@ -77,7 +77,7 @@ impl Core {
     pub(super) fn weigh(&mut self, weights: Weights) {
         let (height, weights) = (self.weighed.saturating_add(1), weights.within(self.replicas()));
         self.observe(Who::World, Observation::Weighed { height, weights });
-        self.owe();
+        self.update_guarantees();
     }
 
     /// Whether the liars weigh less than a third in a system that promises to bear that.
@@ -90,25 +90,25 @@ impl Core {
         if class != LieClass::Contradiction {
             self.deceivers.insert(liar);
             self.equivocated |= class == LieClass::Equivocation;
-            self.owe();
+            self.update_guarantees();
         }
     }
 
     /// Computes the guarantees that the lies so far leave.
-    pub(super) fn owe(&mut self) {
-        self.owed = if self.system.profile.has(Feature::Bft) {
+    pub(super) fn update_guarantees(&mut self) {
+        self.guaranteed = if self.system.profile.has(Feature::Bft) {
             Guarantees::all_if(self.bears(self.deceivers))
         } else if self.system.profile.misses(Feature::Liars) && !self.liars.is_empty() {
             Guarantees::all_if(false)
         } else {
-            guarantees::owed(&self.config.cluster, self.deceivers.len(), self.equivocated, false)
+            guarantees::guaranteed(&self.config.cluster, self.deceivers.len(), self.equivocated, false)
         };
     }
 
     /// Whether the system has been told lies under which it promises nothing, not even to go on running.
     pub(super) fn tests_hardening(&self) -> bool {
         (self.system.profile.has(Feature::Bft) || self.system.profile.misses(Feature::Liars))
-            && !self.owed.safety
+            && !self.guaranteed.safety
             && !self.deceivers.is_empty()
     }
 }

@@ -1,7 +1,7 @@
 //! The calls of a system that names a workload: their messages, the calm period, and the check of the history at the end.
 //!
 //! A call is observed as `Invoked`, and then as `Answered` or as one of the custom observations here. The history itself is in
-//! `devices/callers`.
+//! `devices/workload_clients`.
 
 use std::rc::Rc;
 
@@ -12,7 +12,7 @@ use crate::base::ids::{ClientId, ReplicaId, ReplicaSet};
 use crate::base::random::hash;
 use crate::base::time::Time;
 use crate::config::workload::{Operation, Reply};
-use crate::devices::callers::Callers;
+use crate::devices::workload_clients::WorkloadClients;
 use crate::history::{End, NoAnswer, Verdict, Witness};
 use crate::invariants::Violation;
 use crate::observers::coverage::calls::Ending;
@@ -36,12 +36,14 @@ const DEFINITE_ERRORS: [u64; 9] = [1, 10, 11, 12, 14, 20, 21, 22, 30];
 impl Core {
     /// A client makes its next call.
     pub(super) fn begin_call(&mut self, id: ClientId) {
-        let Some(callers) = &mut self.callers else { return };
-        let Some((call, to, request)) = callers.ask(&self.keys, (self.now, self.event), id, &mut self.trace.feed)
+        let Some(workload_clients) = &mut self.workload_clients else { return };
+        let Some((call, to, request)) =
+            workload_clients.ask(&self.keys, (self.now, self.event), id, &mut self.trace.feed)
         else {
             return;
         };
-        let (Some(recorder), Some(operation)) = (callers.recorder(), Operation::decode(&request.payload)) else {
+        let (Some(recorder), Some(operation)) = (workload_clients.recorder(), Operation::decode(&request.payload))
+        else {
             return;
         };
         // Servers make so few runs that nearly each has a new pattern of calls, and would be kept in the corpus.
@@ -56,14 +58,14 @@ impl Core {
     }
 
     fn arm_call(&mut self, id: ClientId) {
-        if let Some(at) = self.callers.as_mut().and_then(|callers| callers.arm(id)) {
+        if let Some(at) = self.workload_clients.as_mut().and_then(|workload_clients| workload_clients.arm(id)) {
             self.queue.push(at, Event::Deadline(id));
         }
     }
 
     /// The deadline of a client's call may have passed.
     pub(super) fn call_deadline(&mut self, id: ClientId) {
-        if self.callers.as_mut().is_some_and(|callers| callers.has_timed_out(self.now, id))
+        if self.workload_clients.as_mut().is_some_and(|workload_clients| workload_clients.has_timed_out(self.now, id))
             && !self.repeat_call(id, true)
         {
             self.give_up(id);
@@ -73,9 +75,9 @@ impl Core {
 
     /// A client sends its request again, if it has one and is of the kind that does so. Returns whether it does.
     pub(super) fn repeat_call(&mut self, id: ClientId, is_retry: bool) -> bool {
-        let Some(callers) = &self.callers else { return false };
-        let nodes = callers.repeats_to(id, self.lasting_faults());
-        let Some(request) = callers.request(id).filter(|_| !nodes.is_empty()) else { return false };
+        let Some(workload_clients) = &self.workload_clients else { return false };
+        let nodes = workload_clients.repeats_to(id, self.lasting_faults());
+        let Some(request) = workload_clients.request(id).filter(|_| !nodes.is_empty()) else { return false };
         if is_retry {
             self.observe(Who::Client(id), Observation::Retried { client: id, number: request.number });
         }
@@ -90,7 +92,9 @@ impl Core {
 
     /// Whether no request may arrive twice.
     pub(super) fn clients_give_up(&self) -> bool {
-        self.callers.as_ref().is_some_and(|callers| callers.settings.no_answer == NoAnswer::GiveUp)
+        self.workload_clients
+            .as_ref()
+            .is_some_and(|workload_clients| workload_clients.settings.no_answer == NoAnswer::GiveUp)
     }
 
     pub(super) fn lasting_faults(&self) -> ReplicaSet {
@@ -103,7 +107,7 @@ impl Core {
 
     /// A replica ends a call.
     pub(crate) fn respond(&mut self, from: ReplicaId, reply: Reply, said: Said) {
-        assert!(self.callers.is_some(), "`ok`, `fail` and `unknown` need a workload in `System::clients`");
+        assert!(self.workload_clients.is_some(), "`ok`, `fail` and `unknown` need a workload in `System::clients`");
         if matches!(said, Said::Ok(_)) {
             self.replied = from;
         }
@@ -114,9 +118,9 @@ impl Core {
     /// A response arrives at its client.
     pub(crate) fn response_arrives(&mut self, response: &Response) {
         let Response { from, reply, ref said } = *response;
-        let Some(callers) = &self.callers else { return };
-        let Some(call) = callers.call_of(reply.client, (reply.session, reply.number)) else { return };
-        let Some(recorder) = callers.recorder() else { return };
+        let Some(workload_clients) = &self.workload_clients else { return };
+        let Some(call) = workload_clients.call_of(reply.client, (reply.session, reply.number)) else { return };
+        let Some(recorder) = workload_clients.recorder() else { return };
         let meant = if let Said::Error(code) = said { recorder.reply_of_error(call, *code) } else { None };
         let mut end = match (said, &meant) {
             (Said::Ok(output), _) | (_, Some(output)) => End::Ok(output),
@@ -140,17 +144,19 @@ impl Core {
     }
 
     fn end_call(&mut self, id: ClientId, reply: Option<(ReplicaId, Reply)>, end: End<&Value>) {
-        let Some(callers) = &mut self.callers else { return };
+        let Some(workload_clients) = &mut self.workload_clients else { return };
         let (from, output) = (reply.map(|reply| reply.0), if let End::Ok(output) = end { Some(output) } else { None });
-        let Some((call, outcome)) = callers.end(&self.keys, (self.now, self.event), (id, from), end) else { return };
-        let footprint = callers.recorder().map(|recorder| recorder.footprint(call, true)).unwrap_or_default();
+        let Some((call, outcome)) = workload_clients.end(&self.keys, (self.now, self.event), (id, from), end) else {
+            return;
+        };
+        let footprint = workload_clients.recorder().map(|recorder| recorder.footprint(call, true)).unwrap_or_default();
         let (ending, what) = match (outcome, reply.zip(output)) {
             (End::Ok(()), Some(((_, Reply { client, session, number, mut answer, .. }), output))) => {
                 if answer.position == 0 {
                     // So the digest of the run covers the output.
                     let text = output.to_string();
                     answer.value = hash(text.as_bytes());
-                    callers.count_reply(text.len());
+                    workload_clients.count_reply(text.len());
                 }
                 self.service.answered(id, self.now);
                 (Ending::Ok, Observation::Answered { client, session, number, answer })
@@ -169,8 +175,8 @@ impl Core {
     }
 
     /// The faults have ended.
-    pub(super) fn callers_heal(&mut self) {
-        self.callers.iter_mut().for_each(|callers| callers.heal());
+    pub(super) fn workload_clients_heal(&mut self) {
+        self.workload_clients.iter_mut().for_each(|workload_clients| workload_clients.heal());
         for id in (0..self.clients().0).map(ClientId) {
             self.repeat_call(id, true);
             self.think(id);
@@ -184,12 +190,13 @@ impl Core {
 
     /// Whether a run with a workload has ended before its calm period, while a fault still delays something.
     pub(super) fn is_still_delayed(&self) -> bool {
-        self.callers.as_ref().is_some_and(|callers| callers.calm.is_none()) && self.delayed_until() > self.now
+        self.workload_clients.as_ref().is_some_and(|workload_clients| workload_clients.calm.is_none())
+            && self.delayed_until() > self.now
     }
 
     /// What the checks of the run have examined.
     pub(super) fn examined(&self) -> Vec<(u64, &'static str)> {
-        let of_clients = match self.callers.as_deref().map(Callers::recorder) {
+        let of_clients = match self.workload_clients.as_deref().map(WorkloadClients::recorder) {
             None => (self.checkers.explained().0, "answers"),
             Some(Some(recorder)) => recorder.examined(),
             // A system without clients is checked by its own invariants alone.
@@ -203,7 +210,7 @@ impl Core {
     /// Checks the history so far. That is sound at any time, since a call that has not ended is unknown.
     /// Returns whether it is free of violations, including ignored ones.
     pub(super) fn check_history(&mut self) -> bool {
-        let recorder = self.callers.as_deref().and_then(Callers::recorder);
+        let recorder = self.workload_clients.as_deref().and_then(WorkloadClients::recorder);
         let Some(recorder) = recorder.filter(|_| self.proof().is_none_or(|it| it.is_checked)) else { return true };
         let verdict = checking(|| recorder.check());
         let is_clean = !matches!(verdict, Verdict::Invalid(_));
@@ -222,7 +229,7 @@ impl Core {
 
     /// Reports a violation at the end of the call that reveals it.
     fn witnessed(&mut self, invariant: &'static str, witness: Witness) {
-        let recorder = self.callers.as_deref().and_then(Callers::recorder);
+        let recorder = self.workload_clients.as_deref().and_then(WorkloadClients::recorder);
         let place = |call: &usize| recorder?.place(*call);
         let (at, event, node) = witness.calls.last().and_then(place).unwrap_or((self.now, self.event, None));
         let replicas = ReplicaSet(node.map_or(0, |node| 1 << node.0));

@@ -21,11 +21,11 @@ use crate::base::random::{Domain, Keys};
 use crate::base::storage::{IoId, Zone};
 use crate::base::time::Time;
 use crate::config::spec::Config;
-use crate::devices::callers::Callers;
 use crate::devices::client::Clients;
 use crate::devices::clock::Clock;
 use crate::devices::device::{Device, Started, Sync, Work};
 use crate::devices::network::Network;
+use crate::devices::workload_clients::WorkloadClients;
 use crate::faults::active::Faults;
 use crate::faults::damage_budget::DamageBudget;
 use crate::faults::derived::Falsifier;
@@ -134,7 +134,7 @@ pub(crate) struct Core {
     pub(crate) held: Vec<(ReplicaId, ReplicaId, u32, Message)>,
     pub(crate) clients: Clients,
     /// The clients of a system that names a workload. They take the place of `clients`.
-    pub(crate) callers: Option<Box<Callers>>,
+    pub(crate) workload_clients: Option<Box<WorkloadClients>>,
     pub(super) deployment: Option<Rc<dyn Deployment>>,
     /// The witness of `violation`, and why a check at the end of the run has decided nothing.
     pub(crate) witness: Option<Box<Witness>>,
@@ -186,7 +186,7 @@ pub(crate) struct Core {
     pub(crate) deceivers: ReplicaSet,
     pub(crate) equivocated: bool,
     /// The guarantees that remain after the lies so far.
-    pub(crate) owed: Guarantees,
+    pub(crate) guaranteed: Guarantees,
     pub(crate) violation: Option<Violation>,
     /// The step of a replica in this event, and the one that caused `violation`.
     pub(crate) step: Option<Step>,
@@ -272,7 +272,7 @@ impl Core {
             bytes: Vec::new(),
             held: Vec::new(),
             clients: Clients::new(system.workload),
-            callers: None,
+            workload_clients: None,
             deployment: None,
             witness: None,
             undecided: None,
@@ -310,7 +310,7 @@ impl Core {
             actions_skipped: 0,
             deceivers: ReplicaSet::default(),
             equivocated: false,
-            owed: Guarantees { safety: true, liveness: true },
+            guaranteed: Guarantees { safety: true, liveness: true },
             violation: None,
             step: None,
             wrong_step: None,
@@ -354,8 +354,11 @@ impl Core {
         self.network = Network::new(&self.config.network);
         self.held.clear();
         self.clients.reset(&self.config);
-        self.callers = clients.map(|clients| Box::new(Callers::new(clients, &self.config, &self.keys)));
-        self.callers.iter_mut().for_each(|callers| callers.tells_keys_apart = self.deployment.is_some());
+        self.workload_clients =
+            clients.map(|clients| Box::new(WorkloadClients::new(clients, &self.config, &self.keys)));
+        self.workload_clients
+            .iter_mut()
+            .for_each(|workload_clients| workload_clients.tells_keys_apart = self.deployment.is_some());
         (self.witness, self.undecided) = (None, None);
         self.damage_budget.reset(&self.config);
         self.faults.reset(replicas);
@@ -365,8 +368,8 @@ impl Core {
         self.checkers.reset(&self.config, case.liars, self.system.exempt);
         self.checkers.set_founded(self.system.founded);
         self.checkers.ignored.reset(&case.checks);
-        self.checkers.leave_outputs_to_a_workload(self.callers.is_some());
-        let settings = self.callers.as_ref().map(|callers| &callers.settings);
+        self.checkers.leave_outputs_to_a_workload(self.workload_clients.is_some());
+        let settings = self.workload_clients.as_ref().map(|workload_clients| &workload_clients.settings);
         let marks =
             case.marks.iter().filter(|mark| settings.is_none_or(|clients| applicable::can_show(clients, **mark)));
         self.marks.reset(marks.filter_map(|mark| self.system.profile.shows((self.system.shows)(*mark)?)));
@@ -381,7 +384,7 @@ impl Core {
         (self.actions_done, self.actions_skipped, self.triggered) = (0, 0, 0);
         (self.deceivers, self.equivocated) = (ReplicaSet::default(), false);
         (self.falsifier, self.weighed, self.between_twins) = (Falsifier::new(), 0, Vec::new());
-        self.owe();
+        self.update_guarantees();
         (self.violation, self.step, self.wrong_step, self.beyond) = (None, None, None, None);
         (self.planless, self.progress, self.settling) = (false, false, false);
         (self.running, self.observing, self.replied) = (None, false, ReplicaId(0));
@@ -466,7 +469,7 @@ impl Core {
         if !self.liars.is_empty() {
             self.lies.observe(seen);
         }
-        if self.recovery.course.phase() != RunPhase::Faults {
+        if self.recovery.phases.phase() != RunPhase::Faults {
             self.progress |= matches!(
                 what,
                 Observation::Answered { .. }
@@ -479,7 +482,7 @@ impl Core {
             return;
         }
         if self.rounds.are_running {
-            self.rounds.deeds.observe(seen);
+            self.rounds.site_kinds.observe(seen);
         }
         if self.triggers.care(what) {
             self.trigger(seen);
@@ -544,7 +547,7 @@ impl Core {
         if self.checkers.ignored.covers_diagnosis(&violation, step) {
             return;
         }
-        let enforced = guarantees::enforced(violation.invariant, self.owed);
+        let enforced = guarantees::enforced(violation.invariant, self.guaranteed);
         if enforced && self.violation.is_none() {
             self.wrong_step = step;
         }
@@ -569,7 +572,7 @@ impl Core {
     }
 
     pub(crate) fn clients(&self) -> ClientId {
-        ClientId(self.callers.as_ref().map_or(self.clients.len(), |callers| callers.count()))
+        ClientId(self.workload_clients.as_ref().map_or(self.clients.len(), |workload_clients| workload_clients.count()))
     }
 
     pub(crate) fn random(&mut self, id: ReplicaId) -> u64 {

@@ -56,7 +56,7 @@ pub trait Deployment: Any {
     /// The replicas that have stopped for good, and had the right to.
     fn stopped(&self) -> ReplicaSet;
     /// Whether the replicas have to serve after the faults.
-    fn owes_service(&self) -> bool;
+    fn guarantees_service(&self) -> bool;
     /// Whether the others have to serve while these replicas stay away.
     fn may_lose(&self, _away: ReplicaSet) -> bool {
         false

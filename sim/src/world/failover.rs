@@ -52,11 +52,11 @@ impl Core {
         // A system without a profile has not said that its leader can change, so it has to have shown that.
         let elects = (self.system.profile.is_declared() || self.cluster_view.view_max > 0)
             && (!self.system.profile.misses(Feature::Elections) || self.system.profile.has(Feature::Bft));
-        let is_library = elects && has_room && self.callers.as_ref().is_none_or(|it| it.recorder().is_some());
+        let is_library = elects && has_room && self.workload_clients.as_ref().is_none_or(|it| it.recorder().is_some());
         // The phase's own crash and election must not count as the marks of the scenario.
         let is_tested = self.tests_failover
             && (is_library || self.deployment().is_some())
-            && self.owed.liveness
+            && self.guaranteed.liveness
             && !self.cluster_view.has_stranded()
             && self.has_reached_its_situation();
         let away = if is_tested { self.choose_away() } else { ReplicaSet::default() };
@@ -116,7 +116,8 @@ impl Core {
 
     fn send_probes(&mut self) {
         self.begin_services();
-        let stranded = self.callers.as_ref().map(|callers| callers.waiting_at(self.phase().away()));
+        let stranded =
+            self.workload_clients.as_ref().map(|workload_clients| workload_clients.waiting_at(self.phase().away()));
         stranded.into_iter().flatten().for_each(|client| self.give_up(client));
         self.start_deadline();
         (0..self.clients().0).for_each(|id| self.think(ClientId(id)));
@@ -126,7 +127,7 @@ impl Core {
     /// now. A workload has its own final service check.
     pub(super) fn ask_all(&mut self) -> bool {
         let further = std::mem::take(&mut self.recovery.further_requests);
-        let is_due = further == FurtherRequests::All && self.callers.is_none();
+        let is_due = further == FurtherRequests::All && self.workload_clients.is_none();
         if is_due {
             self.clients.probe();
             (0..self.clients().0).for_each(|id| self.think(ClientId(id)));
@@ -143,7 +144,7 @@ impl Core {
             self.trace.exercised.has_idle_failover = true;
             return true;
         }
-        let waited = self.now - self.recovery.course.since();
+        let waited = self.now - self.recovery.phases.since();
         self.trace.exercised.failover.get_or_insert(waited * self.trace.timing.speed);
         self.recovery.further_requests = if has_noticed { FurtherRequests::All } else { FurtherRequests::Survivors };
         has_noticed
@@ -154,7 +155,7 @@ impl Core {
         let (at, event, away) = (self.now, self.event, self.phase().away());
         let names: Vec<String> = away.iter().map(|id| id.to_string()).collect();
         let expected = format!("service goes on without {}", names.join(" and "));
-        let seen = format!("after {}, {seen}", time((at - self.recovery.course.since()) * self.trace.timing.speed));
+        let seen = format!("after {}, {seen}", time((at - self.recovery.phases.since()) * self.trace.timing.speed));
         Violation { invariant: liveness::NAME, rule: liveness::NO_FAILOVER, at, event, replicas: away, expected, seen }
     }
 }
@@ -184,11 +185,11 @@ impl World {
     #[cold]
     pub(super) fn watch_for_quorum(&mut self) {
         let core = &mut self.core;
-        let (is_of_servers, is_due) = (core.deployment().is_some(), core.recovery.course.is_due(core.now));
+        let (is_of_servers, is_due) = (core.deployment().is_some(), core.recovery.phases.is_due(core.now));
         let lacks_member = is_of_servers && core.open_at(&core.moment()).lacks_member;
         let away = if lacks_member { ReplicaSet::default() } else { core.choose_away() };
         if !away.is_empty() {
-            core.recovery.course.enter(RunPhase::Failover { away }, core.now);
+            core.recovery.phases.enter(RunPhase::Failover { away }, core.now);
             core.keep_away();
             core.faults_changed();
             core.clocks_heal();
@@ -205,7 +206,7 @@ impl World {
     #[cold]
     pub(super) fn watch_failover(&mut self) {
         let core = &mut self.core;
-        let waited = core.now - core.recovery.course.since();
+        let waited = core.now - core.recovery.phases.since();
         let has_noticed = waited > core.config.cluster.view_change_timeout * 3 / 2;
         if has_noticed && core.recovery.further_requests == FurtherRequests::Survivors {
             core.recovery.further_requests = FurtherRequests::Nobody;
@@ -216,7 +217,7 @@ impl World {
             None if !core.note_service(has_noticed) => return,
             None => {}
             Some(Missing::LastAttempt) => self.report_failover(Missing::LastAttempt),
-            Some(_) if !core.recovery.course.is_due(core.now) || core.extend(open) => return,
+            Some(_) if !core.recovery.phases.is_due(core.now) || core.extend(open) => return,
             Some(missing) => self.report_failover(missing),
         }
         if self.core.violation.is_none() {
@@ -240,7 +241,7 @@ impl World {
 
     fn heal_all(&mut self, has_time_left: bool) {
         let core = &mut self.core;
-        core.recovery.course.enter(RunPhase::Heal, core.now);
+        core.recovery.phases.enter(RunPhase::Heal, core.now);
         core.begin_services();
         core.faults.end_all();
         core.faults_changed();

@@ -20,8 +20,8 @@ impl World {
         self.twins.clear();
         (core.midway, core.split) = (None, None);
         let (phase, cut_off) = (core.phase_after_faults(), core.cut_off());
-        core.recovery.course.set_limits(core.limits());
-        core.recovery.course.enter(phase, core.now);
+        core.recovery.phases.set_limits(core.limits());
+        core.recovery.phases.enter(phase, core.now);
         core.note_how_they_stay_away();
         core.triggers.clear();
         core.sites.heal();

@@ -192,7 +192,7 @@ impl Core {
                 let client = self.clients.wrap(client);
                 self.observe(Who::Client(client), injected);
                 self.clients.burst(client, requests);
-                self.callers.iter_mut().for_each(|callers| callers.burst(client, requests));
+                self.workload_clients.iter_mut().for_each(|workload_clients| workload_clients.burst(client, requests));
                 self.think(client);
             }
             ActionKind::ClientCrash { client } => {
@@ -292,7 +292,7 @@ impl Core {
         named: ActionKind,
         id: ReplicaId,
     ) -> Result<Effect, (Who, SkipReason)> {
-        let has_own_clients = self.callers.is_some() || self.deployment().is_some();
+        let has_own_clients = self.workload_clients.is_some() || self.deployment().is_some();
         let is_between_rounds = self.rounds.are_running && self.rounds.current.is_none();
         match named {
             ActionKind::Play { round } if is_between_rounds => {
@@ -345,7 +345,10 @@ impl Core {
             }
             // What only that node has acknowledged would be lost by right.
             ActionKind::Kill { .. } | ActionKind::Strand { .. }
-                if self.callers.as_ref().is_some_and(|callers| callers.settings.need_each_node()) =>
+                if self
+                    .workload_clients
+                    .as_ref()
+                    .is_some_and(|workload_clients| workload_clients.settings.need_each_node()) =>
             {
                 Err(SkipReason::NotAllowed)
             }
@@ -524,7 +527,7 @@ impl Core {
             _ => {}
         }
         self.faults_changed();
-        if self.callers.is_some() {
+        if self.workload_clients.is_some() {
             self.activity = self.now;
             self.heal_when_quiescent();
         }
@@ -615,7 +618,10 @@ impl Core {
             && self.cluster_view.asked.is_empty()
             && self.planned.is_empty()
             && self.triggered == 0
-            && self.callers.as_ref().is_none_or(|callers| self.faults.is_empty() && callers.silent_until <= self.now)
+            && self
+                .workload_clients
+                .as_ref()
+                .is_none_or(|workload_clients| self.faults.is_empty() && workload_clients.silent_until <= self.now)
     }
 }
 

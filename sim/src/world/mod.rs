@@ -204,7 +204,7 @@ impl World {
     fn finish(&mut self) -> bool {
         let core = &mut self.core;
         let is_clean = core.check_history();
-        if core.deployment().is_some_and(|deployment| !deployment.owes_service()) {
+        if core.deployment().is_some_and(|deployment| !deployment.guarantees_service()) {
             // This can only cut the run off.
             core.stall_of_clients();
             return false;
@@ -687,7 +687,8 @@ impl World {
         let (explained, undecided) = core.checkers.explained();
         core.trace.exercised.examined = core.examined();
         core.trace.exercised.falsified.clone_from(&core.falsifier.falsified);
-        let explained = explained + core.callers.as_ref().map_or(0, |callers| callers.succeeded);
+        let explained =
+            explained + core.workload_clients.as_ref().map_or(0, |workload_clients| workload_clients.succeeded);
         let explained = explained + core.deployment().map_or(0, Deployment::checks);
         let verdict = if let Some(mut violation) = core.violation.clone() {
             violation.seen += core.deployment().map_or("", Deployment::circumstances);

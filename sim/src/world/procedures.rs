@@ -29,19 +29,22 @@ pub fn hold_plan<S: System>(env: &mut Env<'_, S>, span: Time) {
     if core.faults.is_empty() && core.nodes.iter().all(|node| node.up) {
         core.pause_plan(span);
         core.queue.postpone(span, |event| matches!(event, Event::Ask(_)));
-        core.callers.iter_mut().for_each(|callers| callers.postpone(span));
+        core.workload_clients.iter_mut().for_each(|workload_clients| workload_clients.postpone(span));
     }
 }
 
 /// Whether the clients of a workload have nothing left to do in this phase.
 pub fn has_workload_finished<S: System>(env: &Env<'_, S>) -> bool {
-    env.core.callers.as_ref().is_none_or(|callers| callers.finished())
+    env.core.workload_clients.as_ref().is_none_or(|workload_clients| workload_clients.finished())
 }
 
 /// Whether the system has a workload, and none of its clients waits for a reply.
 pub fn is_between_calls<S: System>(env: &Env<'_, S>) -> bool {
     let mut clients = (0..env.core.clients().0).map(ClientId);
-    env.core.callers.as_ref().is_some_and(|callers| clients.all(|id| callers.request(id).is_none()))
+    env.core
+        .workload_clients
+        .as_ref()
+        .is_some_and(|workload_clients| clients.all(|id| workload_clients.request(id).is_none()))
 }
 
 /// The cluster goes back to a state that it had at some moment between these two times. The history is checked as it
@@ -54,6 +57,6 @@ pub fn rewind_history<S: System>(env: &mut Env<'_, S>, between: [Time; 2]) {
     core.check_history();
     core.undecided = undecided;
     if core.violation.is_none() {
-        core.callers.iter_mut().for_each(|callers| callers.rewind(between));
+        core.workload_clients.iter_mut().for_each(|workload_clients| workload_clients.rewind(between));
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! It begins only after all other checks have found nothing, so it changes no run that fails without it.
 
-use crate::devices::callers::{ProofStep, Proving, Unproven};
+use crate::devices::workload_clients::{ProofStep, Proving, Unproven};
 use crate::history::Verdict;
 use crate::invariants::{guarantees, liveness};
 use crate::recovery::deadline::{Deadline, Reason};
@@ -14,19 +14,21 @@ use crate::world::system::System;
 impl Core {
     /// The proof, once it has begun.
     pub(super) fn proof(&self) -> Option<&Proving> {
-        self.callers.as_ref()?.proof.as_ref()
+        self.workload_clients.as_ref()?.proof.as_ref()
     }
 
     /// Begins the proof, if the system owes one. Returns whether the run goes on.
     pub(super) fn begin_proof(&mut self) -> bool {
-        let is_owed = self.violation.is_none() && guarantees::enforced(liveness::NAME, self.owed);
-        if !(is_owed && self.phase() == RunPhase::FinalReads && self.open_at(&self.moment()).is_empty()) {
+        let is_guaranteed = self.violation.is_none() && guarantees::enforced(liveness::NAME, self.guaranteed);
+        if !(is_guaranteed && self.phase() == RunPhase::FinalReads && self.open_at(&self.moment()).is_empty()) {
             return false;
         }
-        self.recovery.course.enter(RunPhase::ServiceCheck, self.now);
+        self.recovery.phases.enter(RunPhase::ServiceCheck, self.now);
         self.begin_services();
         let (lasting, time_of_step) = (self.lasting_faults(), self.deadline_of_phase().end() - self.now);
-        self.callers.iter_mut().for_each(|callers| callers.begin_proof(time_of_step, lasting));
+        self.workload_clients
+            .iter_mut()
+            .for_each(|workload_clients| workload_clients.begin_proof(time_of_step, lasting));
         self.prove()
     }
 
@@ -35,8 +37,8 @@ impl Core {
         if self.proof().is_none() {
             return false;
         }
-        let next = self.callers.as_mut().and_then(|callers| callers.prove(self.now));
-        let end = self.recovery.course.end();
+        let next = self.workload_clients.as_mut().and_then(|workload_clients| workload_clients.prove(self.now));
+        let end = self.recovery.phases.end();
         let Some(ProofStep { at, client, is_new }) = next else {
             if end != Some(self.now) {
                 self.close_run();
@@ -52,7 +54,7 @@ impl Core {
 
     /// Reports what the proof has not shown.
     pub(super) fn judge_proof(&mut self) {
-        match self.callers.as_ref().and_then(|callers| callers.unproven()) {
+        match self.workload_clients.as_ref().and_then(|workload_clients| workload_clients.unproven()) {
             None => {}
             Some(Unproven::GaveUp(why)) => self.judged(liveness::NAME, Verdict::Undecided(why)),
             Some(Unproven::NoEffect(witness)) => self.judged(liveness::NAME, witness.into()),

@@ -1,5 +1,5 @@
 //! Runs the phases after the faults: asks the [services](crate::recovery::service) what is missing, and carries out what
-//! the [course](crate::recovery::course) decides. No other file reports that a deadline has passed.
+//! the [phases](crate::recovery::phases) decides. No other file reports that a deadline has passed.
 
 use std::rc::Rc;
 
@@ -10,9 +10,9 @@ use crate::invariants::{Violation, liveness};
 use crate::observers::cut_off::{CutOff, CutOffKind};
 use crate::observers::timing::Timing;
 use crate::protocol::profile::Feature;
-use crate::recovery::course::{Extension, Lateness, Limits, Open};
 use crate::recovery::deadline::{Deadline, Reason};
 use crate::recovery::phase::RunPhase;
+use crate::recovery::phases::{Extension, Lateness, Limits, Open};
 use crate::recovery::service::{Missing, Moment, Service, Shortfall};
 use crate::world::World;
 use crate::world::core::Core;
@@ -31,7 +31,7 @@ pub fn moment<S: System>(env: &Env<'_, S>) -> Moment {
 
 /// How much of its own time the system has left in this phase. A pause between two attempts must not be longer.
 pub fn time_left<S: System>(env: &Env<'_, S>) -> Time {
-    env.core.recovery.course.time_left(env.core.now)
+    env.core.recovery.phases.time_left(env.core.now)
 }
 
 /// Whether this run confirms a stall.
@@ -49,7 +49,7 @@ pub fn renew_deadline<S: System>(env: &mut Env<'_, S>) {
 impl Core {
     #[inline]
     pub(crate) fn phase(&self) -> RunPhase {
-        self.recovery.course.phase()
+        self.recovery.phases.phase()
     }
 
     #[inline]
@@ -59,25 +59,25 @@ impl Core {
 
     #[inline]
     pub(super) fn moment(&self) -> Moment {
-        let course = &self.recovery.course;
+        let phases = &self.recovery.phases;
         Moment {
-            phase: course.phase(),
-            since: course.since(),
-            healed_at: course.healed_at(),
+            phase: phases.phase(),
+            since: phases.since(),
+            healed_at: phases.healed_at(),
             now: self.now,
-            overdue_since: course.overdue_since(),
+            overdue_since: phases.overdue_since(),
             absent: self.lasting_faults(),
             damaged: self.deployment().map(Deployment::damaged).unwrap_or_default(),
             has_faults: self.sites.faults > 0,
-            is_excused: self.deployment().is_some_and(|it| !it.owes_service()),
+            is_excused: self.deployment().is_some_and(|it| !it.guarantees_service()),
         }
     }
 
     /// Calls the function for the world's own clients, and then for the services of servers.
     #[inline]
     pub(super) fn each_service(&self, mut visit: impl FnMut(&dyn Service)) {
-        match &self.callers {
-            Some(callers) => visit(&**callers),
+        match &self.workload_clients {
+            Some(workload_clients) => visit(&**workload_clients),
             None => visit(&self.clients),
         }
         if let Some(servers) = self.deployment() {
@@ -116,8 +116,11 @@ impl Core {
             Some(_) => patient.min((PATIENCE_MAX / self.trace.timing.speed.max(1)).max(base.saturating_mul(2))),
         };
         // Each node but one may let a client time out.
-        let nodes =
-            self.callers.as_ref().filter(|_| self.deployment().is_some()).map_or(0, |it| it.settings.nodes.len());
+        let nodes = self
+            .workload_clients
+            .as_ref()
+            .filter(|_| self.deployment().is_some())
+            .map_or(0, |it| it.settings.nodes.len());
         Limits {
             base,
             is_stated,
@@ -129,8 +132,8 @@ impl Core {
     /// Tells all services that the present phase begins, or begins anew.
     pub(super) fn begin_services(&mut self) {
         let moment = self.moment();
-        match &mut self.callers {
-            Some(callers) => callers.begin(&moment),
+        match &mut self.workload_clients {
+            Some(workload_clients) => workload_clients.begin(&moment),
             None => self.clients.begin(&moment),
         }
         if let Some(servers) = self.deployment() {
@@ -141,7 +144,7 @@ impl Core {
 
     /// The run has nothing more to show.
     pub(crate) fn close_run(&mut self) {
-        self.recovery.course.close(self.now);
+        self.recovery.phases.close(self.now);
         self.queue.push(self.now, Event::End);
     }
 
@@ -171,7 +174,9 @@ impl Core {
     /// Nothing is missing, and the cluster has converged. Returns whether the run is over.
     #[cold]
     fn end_phase(&mut self) -> bool {
-        let Some(calm) = self.callers.as_ref().map(|callers| callers.settings.calm) else { return true };
+        let Some(calm) = self.workload_clients.as_ref().map(|workload_clients| workload_clients.settings.calm) else {
+            return true;
+        };
         if self.phase() != RunPhase::Heal {
             return self.phase() == RunPhase::FinalReads;
         }
@@ -181,8 +186,8 @@ impl Core {
             return true;
         }
         let end = undisturbed.saturating_add(calm);
-        self.recovery.course.enter(RunPhase::Calm, self.now);
-        self.callers.iter_mut().for_each(|callers| callers.calm = Some((self.now, end)));
+        self.recovery.phases.enter(RunPhase::Calm, self.now);
+        self.workload_clients.iter_mut().for_each(|workload_clients| workload_clients.calm = Some((self.now, end)));
         self.begin_services();
         self.queue.push(end, Event::FinalReads);
         self.start_deadline();
@@ -191,7 +196,7 @@ impl Core {
 
     /// The calm period has ended. Its deadline was that of the final reads.
     pub(super) fn begin_final_reads(&mut self) {
-        self.recovery.course.enter(RunPhase::FinalReads, self.now);
+        self.recovery.phases.enter(RunPhase::FinalReads, self.now);
         self.begin_services();
         self.tell_deployment();
         (0..self.clients().0).for_each(|id| self.think(ClientId(id)));
@@ -200,11 +205,11 @@ impl Core {
     /// An event for a deadline has come. Returns whether the run goes on.
     #[cold]
     pub(super) fn passes_deadline(&mut self) -> bool {
-        if !self.recovery.course.is_due(self.now) {
+        if !self.recovery.phases.is_due(self.now) {
             return true;
         }
         if let Some(end) = self.recovery.backlog.and_then(|it| it.later_end(&self.cluster_view, self.now)) {
-            self.recovery.course.await_backlog(end);
+            self.recovery.phases.await_backlog(end);
             self.queue_end();
             return true;
         }
@@ -222,7 +227,7 @@ impl Core {
             self.hold_back(violation, YieldsTo::All);
         }
         self.recovery.has_given_up_members = true;
-        !self.advance() && !self.recovery.course.is_due(self.now)
+        !self.advance() && !self.recovery.phases.is_due(self.now)
     }
 
     /// The time is over. Returns whether a service has got more.
@@ -233,7 +238,7 @@ impl Core {
                 wanted.extend(service.needs_time(&moment));
             }
         });
-        if self.callers.as_ref().is_some_and(|it| it.recorder().is_none()) {
+        if self.workload_clients.as_ref().is_some_and(|it| it.recorder().is_none()) {
             // Real servers nearly always have a long timer, so a workload leaves them to the run that confirms a stall.
             let Timing { timers, speed, .. } = &self.trace.timing;
             let longest = timers.iter().map(|it| Time::from(*it) * SECOND).rfind(|span| *span <= PATIENCE_MAX);
@@ -243,7 +248,7 @@ impl Core {
             wanted.push((Reason::Work(0), self.config.heal_max.saturating_sub(self.limits().base)));
         }
         let before = self.deadline_in_words();
-        let Some(Extension { reason, lateness }) = self.recovery.course.extend(self.now, open, &wanted) else {
+        let Some(Extension { reason, lateness }) = self.recovery.phases.extend(self.now, open, &wanted) else {
             return false;
         };
         match lateness {
@@ -301,27 +306,27 @@ impl Core {
     /// Adds to the report of a stall how its deadline came about.
     pub(super) fn with_deadline(&mut self, violation: Violation) -> Violation {
         self.trace.exercised.stalled_rule = Some(violation.rule);
-        let course = &self.recovery.course;
-        if !course.is_due(self.now) && course.overdue_since().is_none() {
+        let phases = &self.recovery.phases;
+        if !phases.is_due(self.now) && phases.overdue_since().is_none() {
             return violation;
         }
         Violation { seen: format!("{}; {}", violation.seen, self.deadline_in_words()), ..violation }
     }
 
     fn deadline_in_words(&self) -> String {
-        let course = &self.recovery.course;
+        let phases = &self.recovery.phases;
         let source = match self.deployment() {
             None => "`heal_max`",
-            Some(_) if course.is_stated() => "`recovery`",
+            Some(_) if phases.is_stated() => "`recovery`",
             Some(_) => "the default `recovery`",
         };
-        course.deadline().map(|it| it.in_words(source, self.trace.timing.speed)).unwrap_or_default()
+        phases.deadline().map(|it| it.in_words(source, self.trace.timing.speed)).unwrap_or_default()
     }
 
     /// At the end of a run, what the clients of a workload or the user's own checks have not got.
     pub(super) fn stall_of_clients(&mut self) -> Option<Violation> {
         // The invariant `liveness` knows more about the built-in clients.
-        self.callers.as_ref()?;
+        self.workload_clients.as_ref()?;
         let missing = self.open_at(&self.moment()).of_clients?;
         let violation = self.shortfall(missing).and_then(|it| self.violation_without_deadline(it))?;
         Some(self.with_deadline(violation))

@@ -3,12 +3,12 @@
 use crate::base::ids::ReplicaSet;
 use crate::invariants::Violation;
 use crate::protocol::step::Step;
-use crate::recovery::course::Course;
+use crate::recovery::phases::Phases;
 use crate::world::backlog::Backlog;
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Recovery {
-    pub course: Course,
+    pub phases: Phases,
     /// Of the replicas that stay away, those whose servers are suspended, and those whose servers are dead. Their kernels
     /// still answer.
     pub suspended: ReplicaSet,

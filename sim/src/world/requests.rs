@@ -29,11 +29,11 @@ impl Core {
     /// A client that waits for no reply pauses before its next request.
     pub(crate) fn think(&mut self, client: ClientId) {
         let have_faults_ended = self.have_faults_ended();
-        let at = match &mut self.callers {
-            Some(callers) if !have_faults_ended && self.trace.feed.is_pinned() => {
-                callers.wait_for_pin(client, &self.trace.feed, self.now..self.config.heal_at + 1)
+        let at = match &mut self.workload_clients {
+            Some(workload_clients) if !have_faults_ended && self.trace.feed.is_pinned() => {
+                workload_clients.wait_for_pin(client, &self.trace.feed, self.now..self.config.heal_at + 1)
             }
-            Some(callers) => callers.think(&self.keys, self.now, client),
+            Some(workload_clients) => workload_clients.think(&self.keys, self.now, client),
             None if self.rounds.are_running => None,
             None => self.clients.think(&self.keys, self.now, client),
         };
@@ -44,19 +44,21 @@ impl Core {
 
     /// Whether the clients have nothing left to do.
     pub(crate) fn clients_finished(&self) -> bool {
-        self.callers.as_ref().map_or_else(|| self.clients.finished(), |callers| callers.finished())
+        self.workload_clients
+            .as_ref()
+            .map_or_else(|| self.clients.finished(), |workload_clients| workload_clients.finished())
             && !self.is_deployment_busy()
     }
 
     /// The clients send no new requests.
     pub(crate) fn stop_clients(&mut self) {
         self.clients.stop();
-        self.callers.iter_mut().for_each(|callers| callers.stop());
+        self.workload_clients.iter_mut().for_each(|workload_clients| workload_clients.stop());
     }
 
     /// A client sends its next request.
     pub(crate) fn ask(&mut self, id: ClientId) {
-        if self.callers.is_some() {
+        if self.workload_clients.is_some() {
             return self.begin_call(id);
         }
         if self.are_clients_paused() {
@@ -92,7 +94,7 @@ impl Core {
 
     /// The deadline of a client's request may have passed.
     pub(crate) fn deadline(&mut self, id: ClientId) {
-        if self.callers.is_some() {
+        if self.workload_clients.is_some() {
             return self.call_deadline(id);
         }
         match self.clients.deadline(self.now, id) {
@@ -107,8 +109,8 @@ impl Core {
 
     /// All waiting clients send their requests again now, to all replicas.
     pub(crate) fn retry_now(&mut self) {
-        if self.callers.is_some() {
-            return self.callers_heal();
+        if self.workload_clients.is_some() {
+            return self.workload_clients_heal();
         }
         for id in (0..self.clients.len()).map(ClientId) {
             if let Some(number) = self.clients.retry_now(self.now, id) {
@@ -130,7 +132,7 @@ impl Core {
 
     /// A client sends its current request to every replica. Returns whether there is one.
     pub(crate) fn request_all(&mut self, id: ClientId) -> bool {
-        if self.callers.is_some() {
+        if self.workload_clients.is_some() {
             return self.repeat_call(id, false);
         }
         let Some(request) = self.clients.waiting(id) else { return false };
@@ -141,8 +143,8 @@ impl Core {
     }
 
     pub(crate) fn request(&mut self, to: ReplicaId, request: Request) {
-        let number = match &mut self.callers {
-            Some(callers) => callers.message(request.client),
+        let number = match &mut self.workload_clients {
+            Some(workload_clients) => workload_clients.message(request.client),
             None => self.clients.message(request.client),
         };
         let pair = (request.client, to);
@@ -196,7 +198,7 @@ impl Core {
         {
             self.broken(*violation);
         }
-        if self.callers.is_some() {
+        if self.workload_clients.is_some() {
             return self.respond(from, reply, Said::Ok(output.unwrap_or_else(|| reply.answer.value.into())));
         }
         self.tell(from, reply.client, reply.session, reply.number, &Event::Reply(reply));

@@ -4,7 +4,7 @@ use educe::Educe;
 
 use crate::base::ids::{ReplicaId, ReplicaSet};
 use crate::base::time::Time;
-use crate::observers::facts::{Deeds, FactFinder, FactsAt};
+use crate::observers::facts::{FactFinder, FactsAt, SiteKinds};
 use crate::plan::round::RoundStep;
 use crate::protocol::observation::MessageKind;
 use crate::world::event::Event;
@@ -85,7 +85,7 @@ pub(crate) struct Rounds {
     /// How many of them are messages.
     pub held_messages: usize,
     /// What happened in the last event.
-    pub deeds: Deeds,
+    pub site_kinds: SiteKinds,
     /// The replica of the last notable step, and a kind of messages that it sent there.
     pub subject: ReplicaId,
     pub subject_sent: Option<MessageKind>,

@@ -26,7 +26,9 @@ pub fn timing<'a, S: System>(env: &'a mut Env<'_, S>) -> &'a mut Timing {
 
 /// Tells the workload the replies that the set-up has got to its first final read.
 pub fn answered_in_setup<S: System>(env: &mut Env<'_, S>, replies: &[serde_json::Value]) {
-    if let Some(recorder) = env.core.callers.as_mut().and_then(|callers| callers.settings.recorder.as_mut()) {
+    if let Some(recorder) =
+        env.core.workload_clients.as_mut().and_then(|workload_clients| workload_clients.settings.recorder.as_mut())
+    {
         recorder.add_setup(replies);
     }
 }
@@ -81,17 +83,21 @@ pub(super) fn events_of(actions: &[Action]) -> u64 {
 
 impl Core {
     pub(super) fn change_traffic(&mut self, named: ActionKind, target: ReplicaId) -> Result<Effect, (Who, SkipReason)> {
-        let Some(callers) = &mut self.callers else { return Err((Who::World, SkipReason::NotAllowed)) };
+        let Some(workload_clients) = &mut self.workload_clients else {
+            return Err((Who::World, SkipReason::NotAllowed));
+        };
         match named {
             ActionKind::Linger { seconds } => self.linger(Time::from(seconds) * SECOND / self.trace.timing.speed),
             ActionKind::Load { count } => {
-                callers.load(count);
-                self.recovery.course.allow(Reason::Load, Time::from(count) * TIME_PER_REQUEST);
+                workload_clients.load(count);
+                self.recovery.phases.allow(Reason::Load, Time::from(count) * TIME_PER_REQUEST);
             }
-            ActionKind::Rush { count, .. } if callers.settings.nodes.has(target) => callers.rush(target, count),
+            ActionKind::Rush { count, .. } if workload_clients.settings.nodes.has(target) => {
+                workload_clients.rush(target, count)
+            }
             ActionKind::Clients { count } => {
-                callers.grow(count as u16);
-                let count = callers.count();
+                workload_clients.grow(count as u16);
+                let count = workload_clients.count();
                 self.nodes.iter_mut().for_each(|node| node.replies.resize(count.into(), 0));
                 self.service.grow(count);
             }
@@ -105,7 +111,7 @@ impl Core {
     /// The plan and the clients stand still for this span.
     fn linger(&mut self, span: Time) {
         self.pause_plan(span);
-        self.recovery.course.allow(Reason::LongFault, span);
-        self.callers.iter_mut().for_each(|callers| callers.silent_until = self.now + span);
+        self.recovery.phases.allow(Reason::LongFault, span);
+        self.workload_clients.iter_mut().for_each(|workload_clients| workload_clients.silent_until = self.now + span);
     }
 }

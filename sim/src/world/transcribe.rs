@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use crate::config::own_workload::OwnWorkload;
 use crate::config::workload::OperationKind;
-use crate::devices::callers::Callers;
+use crate::devices::workload_clients::WorkloadClients;
 use crate::history::{self, End, Footprint, History, Transcript, Turn, Verdict, essential};
 use crate::invariants::{self, diagnosis, linearizability};
 use crate::protocol::observation::{Observation, Seen};
@@ -19,8 +19,8 @@ impl Core {
     pub(super) fn transcript(&self) -> Option<Transcript> {
         let of_own = || self.checkers.own_witness(self.violation.as_ref()?.invariant);
         let witness = self.witness.as_deref().cloned().or_else(of_own);
-        let calm = self.callers.as_ref().and_then(|callers| callers.calm);
-        if let Some(recorder) = self.callers.as_deref().and_then(Callers::recorder) {
+        let calm = self.workload_clients.as_ref().and_then(|workload_clients| workload_clients.calm);
+        if let Some(recorder) = self.workload_clients.as_deref().and_then(WorkloadClients::recorder) {
             return Some(Transcript { calm, ..recorder.transcript(witness) });
         }
         if let Some(workload) = self.black_box() {

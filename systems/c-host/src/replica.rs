@@ -169,8 +169,8 @@ impl<C: Code> System for Replica<C> {
     fn shows(mark: Mark) -> Option<Mark> {
         // A change need not have a joint phase, and is committed too soon for a message to be lost meanwhile.
         // Code in C need not forward requests, since clients find the leader by themselves.
-        let not_owed = [Mark::CommittedIn(Phase::Joint), Mark::CutWhileJoint, Mark::Forwarded];
-        host::shows(mark).filter(|mark| !not_owed.contains(mark))
+        let not_guaranteed = [Mark::CommittedIn(Phase::Joint), Mark::CutWhileJoint, Mark::Forwarded];
+        host::shows(mark).filter(|mark| !not_guaranteed.contains(mark))
     }
 
     fn boot(env: &mut Env<'_, Self>, id: ReplicaId, spec: &ClusterSpec, (): ()) -> Self {

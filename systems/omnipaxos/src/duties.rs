@@ -20,7 +20,7 @@ const PREPARE: Kind = |it| matches!(it, PaxosMsg::Prepare(_));
 const PREPARE_REQUEST: Kind = |it| matches!(it, PaxosMsg::PrepareReq(_));
 
 /// What has to hold after an event.
-enum Owed {
+enum Guaranteed {
     Sends(u64, Kind),
     Decides(usize),
     Compacts(usize),
@@ -36,7 +36,7 @@ pub struct Duties {
     quorum: usize,
     resends_after: u64,
     ticks: u64,
-    owed: Vec<(Owed, &'static str)>,
+    guaranteed: Vec<(Guaranteed, &'static str)>,
     /// The last ballot that this process has prepared, who has not answered that, who has promised it, and what those have accepted in it.
     led: Option<Ballot>,
     silent: BTreeSet<u64>,
@@ -59,7 +59,8 @@ impl Duties {
 
     /// The server is told of a new connection.
     pub fn reconnects(&mut self, to: u64) {
-        self.owed.push((Owed::Sends(to, PREPARE_REQUEST), "a server asks for a Prepare on a new connection"));
+        self.guaranteed
+            .push((Guaranteed::Sends(to, PREPARE_REQUEST), "a server asks for a Prepare on a new connection"));
     }
 
     /// The server is about to handle a message.
@@ -67,15 +68,17 @@ impl Duties {
         let Message::SequencePaxos(PaxosMessage { from, msg, .. }) = message else { return };
         let (promise, accepts) = (server.get_promise(), accepts(server));
         let leads = self.led == Some(promise);
-        let answers = |kind: Kind, duty| Some((Owed::Sends(*from, kind), duty));
+        let answers = |kind: Kind, duty| Some((Guaranteed::Sends(*from, kind), duty));
         let follows = |ballot: Ballot, decided| match ballot.cmp(&promise) {
             std::cmp::Ordering::Less => {
                 answers(|it| matches!(it, PaxosMsg::NotAccepted(_)), "an old leader is told so")
             }
-            std::cmp::Ordering::Equal => Some((Owed::Decides(decided), "a follower decides what its leader says")),
+            std::cmp::Ordering::Equal => {
+                Some((Guaranteed::Decides(decided), "a follower decides what its leader says"))
+            }
             std::cmp::Ordering::Greater => answers(PREPARE_REQUEST, "a server asks an unknown leader for a Prepare"),
         };
-        let owed = match msg {
+        let guaranteed = match msg {
             PaxosMsg::Prepare(it) if it.n > promise => {
                 answers(|it| matches!(it, PaxosMsg::Promise(_)), "a higher ballot gets a promise")
             }
@@ -98,19 +101,20 @@ impl Duties {
             }
             PaxosMsg::Accepted(it) if leads && it.n == promise => {
                 self.accepted.insert(*from, it.accepted_idx);
-                let owed = (Owed::Decides(it.accepted_idx), "a leader decides an index that a quorum has accepted");
+                let guaranteed =
+                    (Guaranteed::Decides(it.accepted_idx), "a leader decides an index that a quorum has accepted");
                 let is_chosen = self.is_chosen(it.accepted_idx);
-                self.owed.extend(is_chosen.then_some(owed));
+                self.guaranteed.extend(is_chosen.then_some(guaranteed));
                 let is_news = is_chosen && it.accepted_idx > server.get_decided_idx() && self.following.contains(from);
                 let tells: Kind = |it| matches!(it, PaxosMsg::Decide(_) | PaxosMsg::AcceptDecide(_));
                 answers(tells, "a leader tells what it decides").filter(|_| is_news && accepts)
             }
-            PaxosMsg::Compaction(Compaction::Trim(index) | Compaction::Snapshot(Some(index))) => {
-                (*index <= server.get_decided_idx()).then_some((Owed::Compacts(*index), "a server compacts when told"))
-            }
+            PaxosMsg::Compaction(Compaction::Trim(index) | Compaction::Snapshot(Some(index))) => (*index
+                <= server.get_decided_idx())
+            .then_some((Guaranteed::Compacts(*index), "a server compacts when told")),
             _ => None,
         };
-        self.owed.extend(owed);
+        self.guaranteed.extend(guaranteed);
     }
 
     /// Marks the known step by which a single server stays behind. The server is about to handle the message.
@@ -139,10 +143,11 @@ impl Duties {
             return;
         }
         if leads {
-            self.owed.extend(self.silent.iter().map(|to| (Owed::Sends(*to, PREPARE), "a leader repeats its Prepare")));
+            self.guaranteed
+                .extend(self.silent.iter().map(|to| (Guaranteed::Sends(*to, PREPARE), "a leader repeats its Prepare")));
         } else if !accepts(server) && self.peers.contains(&promise.pid) {
             let asks: Kind = |it| matches!(it, PaxosMsg::Promise(_) | PaxosMsg::PrepareReq(_));
-            self.owed.push((Owed::Sends(promise.pid, asks), "a follower asks for the log until it has it"));
+            self.guaranteed.push((Guaranteed::Sends(promise.pid, asks), "a follower asks for the log until it has it"));
         }
     }
 
@@ -154,13 +159,13 @@ impl Duties {
             self.following.clear();
             self.accepted.clear();
         }
-        let is_done = |owed: &Owed| match *owed {
-            Owed::Sends(to, kind) => sent().any(|it| it.to == to && kind(&it.msg)),
+        let is_done = |guaranteed: &Guaranteed| match *guaranteed {
+            Guaranteed::Sends(to, kind) => sent().any(|it| it.to == to && kind(&it.msg)),
             // A follower that has missed a message waits for the log.
-            Owed::Decides(index) => server.get_decided_idx() >= index || !accepts(server),
-            Owed::Compacts(index) => server.get_compacted_idx() >= index,
+            Guaranteed::Decides(index) => server.get_decided_idx() >= index || !accepts(server),
+            Guaranteed::Compacts(index) => server.get_compacted_idx() >= index,
         };
-        self.owed.drain(..).find(|(owed, _)| !is_done(owed)).map(|(_, duty)| duty)
+        self.guaranteed.drain(..).find(|(guaranteed, _)| !is_done(guaranteed)).map(|(_, duty)| duty)
     }
 }
 

@@ -131,6 +131,7 @@ fn a_quiet_grep_is_a_check() {
 
 #[test]
 fn each_result_of_pytest_is_read_whole() {
+    let pytest = crate::pytest::command();
     let lab = Lab::new();
     for (server, test, code, words) in [
         ("deaf", "skip", 1, "got no answer from"),
@@ -140,7 +141,7 @@ fn each_result_of_pytest_is_read_whole() {
     ] {
         let cluster = format!(
             "nodes = 1\nnode = '{PYTHON} -S {{here}}/counter.py {server}'\nrecovery = '2s'\n{EXPECTED}\n\
-             test = '{PYTHON} -m pytest -q -p no:cacheprovider {{here}}/test_counter.py::test_{test}'"
+             test = '{pytest} {{here}}/test_counter.py::test_{test}'"
         );
         lab.shows(&cluster, RESTART, code, words);
     }

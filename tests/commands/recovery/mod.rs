@@ -278,7 +278,10 @@ fn an_error_that_follows_a_failed_call_is_that_of_a_fault() {
 @pytest.mark.parametrize('key', range(5))\ndef test_order(market, key):
     if not call(f'{key}=1'): raise ConnectionError('no answer')";
     lab.write("test_orders.py", test);
-    let keys = "test = '/usr/bin/python3 -m pytest -q -p no:cacheprovider {here}/test_orders.py'\nexpected_errors = ['ConnectionError']";
+    let keys = &format!(
+        "test = '{} {{here}}/test_orders.py'\nexpected_errors = ['ConnectionError']",
+        crate::pytest::command()
+    );
     lab.shows(&market(keys, "none", false), CRASH, 0, "a fixture failed with an expected error");
 }
 

@@ -15,9 +15,9 @@ use engine::base::terminal::{DOUBTFUL, styled};
 use engine::base::{exit, files, format, terminal};
 use engine::cases::cause::Cause;
 use engine::cases::crash;
-use engine::process::judge::{Ended, Judge};
 use engine::process::needed::cause_of_file;
-use engine::stored::known::{self, Day, Entry, Known};
+use engine::process::replay_worker::{Ended, ReplayWorker};
+use engine::stored::known::{self, Day, Known, KnownBug};
 use engine::stored::stalls::{UNMARKED_STALL, is_unmarked_stall};
 use engine::systems::SystemEntry;
 use sim::invariants::{diagnosis, guarantees, no_panic, property};
@@ -58,7 +58,7 @@ pub(crate) fn run(common: &Common, Command::Add(arguments): &Command) -> Result<
         [path] => path.clone(),
         _ => return Err(Error::usage("the causes go into one file; name only that one with --known")),
     };
-    let mut judge = Judge::of_this_program(arguments.limits.of_a_run())?;
+    let mut judge = ReplayWorker::of_this_program(arguments.limits.of_a_run())?;
     let mut causes = Vec::new();
     for file in kmb_files(&arguments.from)? {
         let kmb = read_kmb(&file)?;
@@ -94,7 +94,11 @@ fn add<'a>(path: &'a Path, causes: Vec<Replayed>, arguments: &Add) -> Result<Rep
     for (file, system, cause, bugs) in causes {
         let is_new = !Known::parse(system, &text, &name)?.covers(&cause);
         if is_new {
-            known::append(&mut text, &Entry::of(&system.wording().cause(&cause), &arguments.reason), arguments.expires);
+            known::append(
+                &mut text,
+                &KnownBug::of(&system.wording().cause(&cause), &arguments.reason),
+                arguments.expires,
+            );
             // What is written can be read: the reason is not empty, and the day is not over.
             let written = Known::parse(system, &text, &name);
             if !written.map_err(|error| Error::usage(format!("{error}; nothing was added")))?.covers(&cause) {

@@ -8,7 +8,7 @@ use serde::Serialize;
 use engine::base::terminal::{DOUBTFUL, count, grouped, styled};
 use engine::base::{format, text};
 use engine::campaigns::counts::Counts;
-use engine::stored::known::{Entry, Known};
+use engine::stored::known::{Known, KnownBug};
 use engine::systems::Wording;
 
 /// A known cause, and the runs that ended at it.
@@ -16,7 +16,7 @@ use engine::systems::Wording;
 pub(crate) struct KnownReport {
     /// The cause.
     #[serde(flatten)]
-    pub entry: Entry,
+    pub entry: KnownBug,
     /// How many runs ended at it.
     pub runs: u64,
     /// The file of one of them.
@@ -31,7 +31,7 @@ pub(crate) struct KnownReport {
 
 /// A report for each known cause. `directory` is where their runs were saved, if they were.
 pub(crate) fn reports(known: &Known, runs: &Counts, directory: Option<&Path>) -> Vec<KnownReport> {
-    let report = |(entry, runs): (&Entry, u64)| {
+    let report = |(entry, runs): (&KnownBug, u64)| {
         let file = directory.map(|directory| entry.file(directory)).filter(|file| runs > 0 && file.is_file());
         let untested = known.untested(entry).map(str::to_string);
         KnownReport { entry: entry.clone(), runs, file, untested, has_remedy: known.has_remedy(entry) }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use engine::base::format::printable;
 use engine::base::table::Table;
 use engine::base::terminal::{count, grouped};
-use engine::campaigns::pairs::{Extent, Ledger, Row};
+use engine::campaigns::pairs::{Extent, Ledger, PairRow};
 use serde_json::{Value, json};
 
 /// Such as "412 of 1,100 pairs tried".
@@ -24,7 +24,7 @@ pub(crate) fn line(target: &str, ledger: &Ledger) -> String {
 }
 
 /// The log line that a row follows; empty if there is none.
-pub(crate) fn context(row: &Row) -> String {
+pub(crate) fn context(row: &PairRow) -> String {
     let line = row.line.map(|line| line.to_string()).unwrap_or_default();
     line.strip_prefix("after the line ").unwrap_or(&line).to_string()
 }
@@ -53,7 +53,8 @@ pub(crate) fn table(ledger: &Ledger) -> String {
 
 /// A table as JSON.
 pub(crate) fn json(target: &str, ledger: &Ledger) -> Value {
-    let row = |(row, tries): (&Row, _)| json!({ "site": row.site, "role": row.role, "line": row.line, "tries": tries });
+    let row =
+        |(row, tries): (&PairRow, _)| json!({ "site": row.site, "role": row.role, "line": row.line, "tries": tries });
     let Extent { tried, all } = ledger.extent();
     json!({ "target": target, "tried": tried, "all": all, "sites": ledger.sorted().into_iter().map(row).collect::<Vec<_>>() })
 }

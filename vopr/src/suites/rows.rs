@@ -12,7 +12,7 @@ use engine::base::error::Error;
 
 /// The results of one suite.
 #[derive(Default, Serialize, Deserialize)]
-pub(crate) struct Row {
+pub(crate) struct SuiteRow {
     pub suite: String,
     pub seed: String,
     pub runs: u64,
@@ -27,7 +27,7 @@ pub(crate) struct Row {
     pub never_working: Vec<String>,
 }
 
-pub(crate) fn add(row: &Row) -> Result<(), Error> {
+pub(crate) fn add(row: &SuiteRow) -> Result<(), Error> {
     let Some(path) = share::own().and_then(|share| share.rows.as_ref()) else { return Ok(()) };
     let write = |mut file: File| writeln!(file, "{}", serde_json::to_string(row)?);
     File::options()
@@ -37,13 +37,13 @@ pub(crate) fn add(row: &Row) -> Result<(), Error> {
         .map_err(|error| Error::io("write", path, &error, "make room"))
 }
 
-pub(crate) fn read(path: &Path) -> Result<Vec<Row>, Error> {
+pub(crate) fn read(path: &Path) -> Result<Vec<SuiteRow>, Error> {
     let parse = |text: String| Ok(text.lines().map(serde_json::from_str).collect::<Result<_, _>>()?);
     fs::read_to_string(path).and_then(parse).map_err(|error| Error::io("read", path, &error, "try again"))
 }
 
 /// The scenarios that no suite has tested.
-pub(crate) fn tested_nowhere(rows: &[Row]) -> BTreeSet<&str> {
+pub(crate) fn tested_nowhere(rows: &[SuiteRow]) -> BTreeSet<&str> {
     let untested = rows.iter().flat_map(|row| &row.untested);
     untested.filter(|name| rows.iter().all(|row| !row.tested.contains(name))).map(String::as_str).collect()
 }

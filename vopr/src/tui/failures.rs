@@ -6,7 +6,7 @@ use engine::campaigns::data_dir::{Directory, ListedFailure};
 
 /// A row of the list.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Row {
+pub enum FailureRow {
     /// A cause. Its failures follow.
     Cause {
         /// The invariant and the kinds of actions.
@@ -26,7 +26,7 @@ pub enum Row {
 #[derive(Default)]
 pub struct Failures {
     /// The rows.
-    pub rows: Vec<Row>,
+    pub rows: Vec<FailureRow>,
     /// The selected row.
     pub list: List,
 }
@@ -41,11 +41,11 @@ impl Failures {
             let smallest = cause.failures.iter().min_by_key(actions).copied().unwrap_or_default();
             let (invariant, words) = data.worded(&cause);
             let text = format::printable(&format!("{invariant}: {words}"));
-            self.rows.push(Row::Cause { text, count: cause.failures.len(), smallest });
-            self.rows.extend(cause.failures.into_iter().map(Row::Failure));
+            self.rows.push(FailureRow::Cause { text, count: cause.failures.len(), smallest });
+            self.rows.extend(cause.failures.into_iter().map(FailureRow::Failure));
         }
         let unreadable =
-            |(file, why): &(String, String)| Row::Unreadable(format::printable(file), format::printable(why));
+            |(file, why): &(String, String)| FailureRow::Unreadable(format::printable(file), format::printable(why));
         self.rows.extend(data.unreadable.iter().map(unreadable));
         self.list.resize(self.rows.len());
         let place = chosen.and_then(|chosen| self.rows.iter().position(|row| name(row, data) == chosen));
@@ -55,9 +55,9 @@ impl Failures {
     /// The failure of the selected row; for a cause, its smallest failure.
     pub fn failure<'a>(&self, data: &'a Directory) -> Option<&'a ListedFailure> {
         match self.rows.get(self.list.at)? {
-            Row::Cause { smallest, .. } => data.failures.get(*smallest),
-            Row::Failure(number) => data.failures.get(*number),
-            Row::Unreadable(..) => None,
+            FailureRow::Cause { smallest, .. } => data.failures.get(*smallest),
+            FailureRow::Failure(number) => data.failures.get(*number),
+            FailureRow::Unreadable(..) => None,
         }
     }
 
@@ -68,17 +68,17 @@ impl Failures {
             return Ok(file.to_string());
         }
         Err(match self.rows.get(self.list.at) {
-            Some(Row::Unreadable(file, why)) => format!("{file}: {why}"),
+            Some(FailureRow::Unreadable(file, why)) => format!("{file}: {why}"),
             _ => "there is no failure yet".to_string(),
         })
     }
 }
 
 /// The text that identifies a row.
-fn name<'a>(row: &'a Row, data: &'a Directory) -> &'a str {
+fn name<'a>(row: &'a FailureRow, data: &'a Directory) -> &'a str {
     match row {
-        Row::Cause { text, .. } => text,
-        Row::Failure(number) => data.failures.get(*number).map_or("", |failure| &failure.file),
-        Row::Unreadable(file, _) => file,
+        FailureRow::Cause { text, .. } => text,
+        FailureRow::Failure(number) => data.failures.get(*number).map_or("", |failure| &failure.file),
+        FailureRow::Unreadable(file, _) => file,
     }
 }

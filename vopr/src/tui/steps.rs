@@ -29,7 +29,7 @@ const STEPS_MAX: usize = 200_000;
 
 /// An observation.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Step {
+pub struct ShownStep {
     /// The time, on the clock of the machines.
     pub at: u64,
     /// During which event.
@@ -129,7 +129,7 @@ pub struct Recording {
     /// The liars.
     pub liars: Vec<u8>,
     /// The steps.
-    pub steps: Vec<Step>,
+    pub steps: Vec<ShownStep>,
     /// The number of earlier steps that were left out.
     pub left_out: usize,
     /// The broken invariant and its rule.
@@ -157,7 +157,14 @@ impl Recording {
         let mut steps = Vec::new();
         for RunLine { at, event, who, text, seen } in run_lines(&engine, |_| true) {
             let Some(seen) = seen else {
-                steps.push(Step { at, event, who, text: format::clipped(&text), kind: Kind::Notable, state: None });
+                steps.push(ShownStep {
+                    at,
+                    event,
+                    who,
+                    text: format::clipped(&text),
+                    kind: Kind::Notable,
+                    state: None,
+                });
                 continue;
             };
             shadow.apply(seen);
@@ -167,7 +174,7 @@ impl Recording {
                 state = (states[index] != now).then_some(now);
                 states[index] = now;
             }
-            steps.push(Step { at, event, who, text, kind: kind(&seen.what), state });
+            steps.push(ShownStep { at, event, who, text, kind: kind(&seen.what), state });
         }
         let violation = match &outcome.verdict {
             Verdict::Violated(violation) => Some(engine.system().wording().violation(&violation.into())),
@@ -183,7 +190,7 @@ impl Recording {
                 format::printable(&violation.seen)
             );
             let (at, event, who) = (violation.at, violation.event, Who::World);
-            steps.insert(place, Step { at, event, who, text, kind: Kind::Violation, state: None });
+            steps.insert(place, ShownStep { at, event, who, text, kind: Kind::Violation, state: None });
         }
         for step in &mut steps {
             step.at = Clock::of_run(&engine).of(step.at);
@@ -204,7 +211,7 @@ impl Recording {
     pub fn states(&self, step: usize) -> Vec<State> {
         let mut states: Vec<Option<State>> = vec![None; self.initial.len()];
         let mut missing = states.len();
-        for Step { who, state, .. } in self.steps[..self.steps.len().min(step + 1)].iter().rev() {
+        for ShownStep { who, state, .. } in self.steps[..self.steps.len().min(step + 1)].iter().rev() {
             let place = who.replica().and_then(|replica| states.get_mut(replica.index()));
             if let (Some(place @ None), Some(_)) = (place, state) {
                 *place = *state;
@@ -308,17 +315,17 @@ mod tests {
     use super::*;
     use sim::ReplicaId;
 
-    fn step(replica: u8, view: u64) -> Step {
+    fn step(replica: u8, view: u64) -> ShownStep {
         let state = Some(State { view, ..State::default() });
         let who = Who::Replica(ReplicaId(replica));
-        Step { at: 0, event: 0, who, text: String::new(), kind: Kind::Other, state }
+        ShownStep { at: 0, event: 0, who, text: String::new(), kind: Kind::Other, state }
     }
 
     fn recording() -> Recording {
         Recording {
             initial: vec![State::default(); 3],
             liars: Vec::new(),
-            steps: vec![step(0, 1), step(1, 5), Step { state: None, ..step(1, 0) }, step(0, 2)],
+            steps: vec![step(0, 1), step(1, 5), ShownStep { state: None, ..step(1, 0) }, step(0, 2)],
             left_out: 0,
             violation: None,
             comparison: String::new(),

@@ -3,7 +3,7 @@
 use ratatui::crossterm::event::KeyCode;
 
 use crate::tui::list::List;
-use crate::tui::steps::{Kind, Recording, State, Step};
+use crate::tui::steps::{Kind, Recording, ShownStep, State};
 use engine::systems::{self, SystemEntry};
 
 /// A run that is stepped through.
@@ -43,7 +43,7 @@ impl Timeline {
     }
 
     /// The selected step.
-    pub fn step(&self) -> Option<&Step> {
+    pub fn step(&self) -> Option<&ShownStep> {
         self.recording.steps.get(self.at())
     }
 
@@ -56,7 +56,7 @@ impl Timeline {
 
     /// Rebuilds the list of steps and selects this one, or the first shown one after it.
     fn show(&mut self, at: usize) {
-        let notable = |step: &Step| !matches!(step.kind, Kind::Message | Kind::Other);
+        let notable = |step: &ShownStep| !matches!(step.kind, Kind::Message | Kind::Other);
         let steps = self.recording.steps.iter().enumerate();
         self.shown = steps.filter(|(_, step)| !self.notable_only || notable(step)).map(|(place, _)| place).collect();
         self.list.resize(self.shown.len());
@@ -72,7 +72,7 @@ impl Timeline {
     }
 
     /// Selects the nearest step after or before the current one that satisfies `wanted`. Otherwise returns a message.
-    fn seek(&mut self, forward: bool, what: &str, wanted: impl Fn(&Step) -> bool) -> Option<String> {
+    fn seek(&mut self, forward: bool, what: &str, wanted: impl Fn(&ShownStep) -> bool) -> Option<String> {
         let (at, steps) = (self.at(), &self.recording.steps);
         let found = if forward {
             (at + 1..steps.len()).find(|place| wanted(&steps[*place]))
@@ -104,7 +104,7 @@ impl Timeline {
 
     /// Handles a key. Returns a message if a search found nothing.
     pub fn key(&mut self, code: KeyCode) -> Option<String> {
-        let kind = |wanted: Kind| move |step: &Step| step.kind == wanted;
+        let kind = |wanted: Kind| move |step: &ShownStep| step.kind == wanted;
         match code {
             KeyCode::Right | KeyCode::Char('l') => self.event(true),
             KeyCode::Left | KeyCode::Char('h') => self.event(false),
@@ -156,7 +156,7 @@ pub fn servers() -> Option<&'static SystemEntry> {
 }
 
 /// An abbreviation of the replica, client or world.
-pub fn who(step: &Step) -> String {
+pub fn who(step: &ShownStep) -> String {
     match step.who {
         _ if step.kind == Kind::Violation => "violation".to_string(),
         sim::Who::World => "world".to_string(),
@@ -168,6 +168,6 @@ pub fn who(step: &Step) -> String {
 }
 
 /// The text of a step that is searched.
-fn line(step: &Step) -> String {
+fn line(step: &ShownStep) -> String {
     format!("{} {} {}", step.event, who(step), step.text)
 }

@@ -51,7 +51,7 @@ pub enum Shape {
 
 /// A rise of the probability within one event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub struct Step {
+pub struct BisectStep {
     /// The point just before the event.
     pub before: Point,
     /// The point just after it.
@@ -89,7 +89,7 @@ impl Point {
     }
 }
 
-impl Step {
+impl BisectStep {
     /// How much the probability rose.
     pub fn rise(&self) -> f64 {
         // Subtracts whole numbers first, so that a rise of a tenth is exact.
@@ -115,7 +115,7 @@ impl Search {
 /// The events to measure next.
 fn to_measure(points: &[Point]) -> Vec<u64> {
     let gaps: Vec<(Point, Point)> = points.windows(2).map(|pair| (pair[0], pair[1])).collect();
-    let rise = |gap: &(Point, Point)| Step { before: gap.0, after: gap.1 }.rise();
+    let rise = |gap: &(Point, Point)| BisectStep { before: gap.0, after: gap.1 }.rise();
     let largest = gaps.iter().copied().max_by(|one, other| rise(one).total_cmp(&rise(other)));
     let certain = certain_from(points);
     let to_measure = |gap: &&(Point, Point)| {
@@ -140,13 +140,13 @@ impl Curve {
     }
 
     /// The reported rises within one event, in order.
-    pub fn steps(&self) -> Vec<Step> {
-        let steps = self.points.windows(2).map(|pair| Step { before: pair[0], after: pair[1] });
+    pub fn steps(&self) -> Vec<BisectStep> {
+        let steps = self.points.windows(2).map(|pair| BisectStep { before: pair[0], after: pair[1] });
         steps.filter(|step| step.after.event - step.before.event == 1 && step.rise() >= STEP_TOLD).collect()
     }
 
     /// The largest of these steps. On a tie it is the last one, because it is nearest to the failure.
-    pub fn largest(&self) -> Option<Step> {
+    pub fn largest(&self) -> Option<BisectStep> {
         self.steps().into_iter().max_by(|one, other| one.rise().total_cmp(&other.rise()))
     }
 
@@ -155,7 +155,7 @@ impl Curve {
         if self.points.first().is_some_and(Point::certain) {
             return Shape::FromTheBeginning;
         }
-        let jump = |step: &Step| step.rise() >= JUMP && step.before.interval().1 < step.after.interval().0;
+        let jump = |step: &BisectStep| step.rise() >= JUMP && step.before.interval().1 < step.after.interval().0;
         if self.largest().is_some_and(|step| jump(&step)) { Shape::Jump } else { Shape::Steps }
     }
 }

@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use scenarios::log_lines::without_ids;
 use sim::Violation;
 
-use super::{OPERATIONS_MAX, OfMachines, REMARKS_MAX, Step};
+use super::{ExplainedStep, OPERATIONS_MAX, OfMachines, REMARKS_MAX};
 use crate::analysis::picture::shortened;
-use crate::analysis::story::{Entry, Kind, PANIC, Story};
+use crate::analysis::story::{Kind, PANIC, Story, StoryEntry};
 use crate::systems::Wording;
 
 const ERRORS_MAX: usize = 5;
@@ -29,9 +29,10 @@ const TEXT_MAX: usize = 300;
 /// With a witness, the calls of the clients take the place of most messages and ordinary lines, and of all unless the
 /// history `is_short`. So do many steps of the case, if a process has put them into words.
 pub(super) fn steps(story: &Story, wording: Wording, has_witness: bool, is_short: bool) -> OfMachines {
-    let best = |most, is_wanted: fn(&Entry) -> bool| story.heaviest(most, |entry| entry.weight > 0 && is_wanted(entry));
+    let best =
+        |most, is_wanted: fn(&StoryEntry) -> bool| story.heaviest(most, |entry| entry.weight > 0 && is_wanted(entry));
     let mut places = best(REMARKS_MAX, |entry| matches!(entry.kind, Kind::Remark | Kind::Loss) && !entry.is_ending());
-    places.extend(best(ENDINGS_MAX, Entry::is_ending));
+    places.extend(best(ENDINGS_MAX, StoryEntry::is_ending));
     places.extend(best(ERRORS_MAX, |entry| entry.kind == Kind::Error));
     let own = || (0..story.entries.len()).filter(|place| story.entries[*place].kind == Kind::Step);
     places.extend(own().rev().take(STEPS_MAX));
@@ -62,7 +63,7 @@ pub(super) fn steps(story: &Story, wording: Wording, has_witness: bool, is_short
 /// The steps of the protocol tell the run of a system that reports them. This adds the system's own words: a few of its
 /// lines, and the content of the message that broke the rule or that a fault has hit.
 pub(super) fn beside_protocol(mut story: Story, wording: Wording, violation: &Violation) -> OfMachines {
-    let is_last = |entry: &&mut Entry| entry.packet().is_some_and(|it| it.arrivals.contains(&violation.event));
+    let is_last = |entry: &&mut StoryEntry| entry.packet().is_some_and(|it| it.arrivals.contains(&violation.event));
     if let Some(entry) = story.entries.iter_mut().find(is_last) {
         entry.emphasis = Some("the rule breaks when this message arrives");
     }
@@ -83,11 +84,11 @@ pub(super) fn beside_protocol(mut story: Story, wording: Wording, violation: &Vi
     OfMachines { steps, left_out: 0, omitted: Vec::new() }
 }
 
-fn is_exchange(entry: &Entry) -> bool {
+fn is_exchange(entry: &StoryEntry) -> bool {
     matches!(entry.kind, Kind::Line | Kind::Packet(_))
 }
 
-fn step(entry: &Entry, wording: Wording) -> Step {
+fn step(entry: &StoryEntry, wording: Wording) -> ExplainedStep {
     let (subject, words) = (wording.named(&format!("Replica {}", entry.machine.0)), shortened(&entry.text, TEXT_MAX));
     let mut text = match &entry.kind {
         Kind::Error if let Some(panic) = entry.text.strip_prefix(PANIC) => {
@@ -109,5 +110,5 @@ fn step(entry: &Entry, wording: Wording) -> Step {
     };
     text.extend(entry.emphasis.into_iter().flat_map(|why| [" \u{25C0} ", why]));
     let replicas = std::iter::once(entry.machine).chain(entry.packet().map(|packet| packet.to)).collect();
-    Step { at: entry.at, event: entry.event, replicas, text }
+    ExplainedStep { at: entry.at, event: entry.event, replicas, text }
 }

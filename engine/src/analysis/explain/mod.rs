@@ -52,7 +52,7 @@ const REMARKS_MAX: usize = 8;
 
 /// One sentence of an explanation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Step {
+pub struct ExplainedStep {
     /// When it began, in virtual time.
     pub at: Time,
     /// The event during which it began.
@@ -67,14 +67,14 @@ pub struct Step {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Explanation {
     /// What happened, in order.
-    pub steps: Vec<Step>,
+    pub steps: Vec<ExplainedStep>,
     /// The number of relevant facts that were left out because of their low weight.
     pub left_out: usize,
 }
 
 /// What the machines of servers add to an explanation.
 struct OfMachines {
-    steps: Vec<Step>,
+    steps: Vec<ExplainedStep>,
     left_out: usize,
     /// The omissions to mark: the event of each, and the number of `steps` before it. Without a mark, a request whose reply
     /// is left out would look unanswered.
@@ -141,8 +141,9 @@ fn tell(
     // Of a long history without a witness, the facts of a system that reports its steps have the requests that matter.
     let displaces_facts = |it: &&Transcript| it.witness.is_some() || !focus.reports;
     let calls = transcript.filter(|it| displaces_facts(it) || witness::is_short(case, it));
-    let of_witness =
-        |others: &[Step]| calls.map(|it| witness::steps(case, it, recorded, others, wording)).unwrap_or_default();
+    let of_witness = |others: &[ExplainedStep]| {
+        calls.map(|it| witness::steps(case, it, recorded, others, wording)).unwrap_or_default()
+    };
     // Selects by weight; on a tie, the facts nearer to the violation.
     facts.sort_by_key(|fact| std::cmp::Reverse((fact.weight, fact.index)));
     let crashes = facts.iter().filter(|fact| fact.weight == facts::ALWAYS_TOLD).count();
@@ -156,13 +157,14 @@ fn tell(
             facts[next].forget_cause();
         }
     }
-    let mut steps: Vec<Step> = facts.into_iter().map(|fact| fact.told(wording)).collect();
+    let mut steps: Vec<ExplainedStep> = facts.into_iter().map(|fact| fact.told(wording)).collect();
     let (calls, calls_left_out) = of_witness(&steps);
     let machines = of_machines(last);
     // A property is checked after the lines of its event.
-    let is_verdict = |step: &mut Step| step.event == violation.event && violation.invariant == property::NAME;
+    let is_verdict = |step: &mut ExplainedStep| step.event == violation.event && violation.invariant == property::NAME;
     let verdict = steps.pop_if(is_verdict);
-    let behind = |steps: &[Step], event| steps.iter().rposition(|step| step.event <= event).map_or(0, |last| last + 1);
+    let behind =
+        |steps: &[ExplainedStep], event| steps.iter().rposition(|step| step.event <= event).map_or(0, |last| last + 1);
     let omitted: Vec<_> = machines.omitted.iter().map(|(event, before)| behind(&steps, *event) + before).collect();
     for call in machines.steps.into_iter().chain(calls) {
         steps.insert(behind(&steps, call.event), call);
@@ -177,7 +179,7 @@ fn remarks(notes: &[Note], last: u64) -> OfMachines {
     let step = |note: &Note| {
         let words = shortened(note.line.strip_prefix("vopr: ")?.trim_end_matches('.'), 300);
         let text = format!("At node {}: {words}.", note.replica.0);
-        Some(Step { at: note.at, event: note.event, replicas: vec![note.replica], text })
+        Some(ExplainedStep { at: note.at, event: note.event, replicas: vec![note.replica], text })
     };
     let mut steps: Vec<_> = notes.iter().filter(|note| note.event <= last).filter_map(step).collect();
     let left_out = steps.len().saturating_sub(REMARKS_MAX);

@@ -5,7 +5,7 @@ use sim::history::{Described, Moment, Transcript};
 use sim::world::calls::MISFIT;
 use sim::{Case, Observation, ReplicaId, Seen};
 
-use crate::analysis::explain::{OPERATIONS_MAX, Step, phrase};
+use crate::analysis::explain::{ExplainedStep, OPERATIONS_MAX, phrase};
 use crate::analysis::picture::shortened;
 use crate::systems::Wording;
 
@@ -20,9 +20,9 @@ pub fn steps(
     case: &Case,
     transcript: &Transcript,
     recorded: &[Seen],
-    others: &[Step],
+    others: &[ExplainedStep],
     wording: Wording,
-) -> (Vec<Step>, usize) {
+) -> (Vec<ExplainedStep>, usize) {
     let witness = transcript.witness.as_ref();
     let (named, all_notes) = witness.map_or((&[][..], &[][..]), |witness| (&witness.calls, &witness.notes));
     let mut calls: Vec<_> = named.iter().rev().take(TOLD_MAX).filter_map(|index| transcript.call(*index)).collect();
@@ -47,7 +47,7 @@ pub fn steps(
     for call in &calls {
         let mut tell = |moment: Moment, text: String| {
             let replicas = call.node.map(ReplicaId).into_iter().collect();
-            steps.push((moment.order, Step { at: moment.at, event: moment.event, replicas, text }));
+            steps.push((moment.order, ExplainedStep { at: moment.at, event: moment.event, replicas, text }));
         };
         let (client, index, asked) = (call.client, call.index, shortened(&call.asked, WORDS_MAX));
         let is_interrupted = |end: &Moment| {
@@ -70,7 +70,7 @@ pub fn steps(
     for (at, words) in notes {
         let event = recorded.iter().take_while(|seen| seen.at <= *at).last().map_or(0, |seen| seen.event);
         let text = phrase::capital(shortened(words, WORDS_MAX).trim_end_matches('.')) + ".";
-        steps.push((u64::MAX, Step { at: *at, event, replicas: Vec::new(), text }));
+        steps.push((u64::MAX, ExplainedStep { at: *at, event, replicas: Vec::new(), text }));
     }
     steps.sort_by_key(|(order, step)| (step.at, step.event, *order));
     (steps.into_iter().map(|(_, step)| step).collect(), left_out + all_notes.len() - notes.len())

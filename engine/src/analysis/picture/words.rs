@@ -26,15 +26,7 @@ pub(crate) fn shortened(text: &str, most: usize) -> String {
 
 /// Breaks a sentence into lines of at most `most` characters, between words where possible.
 pub(super) fn wrapped(text: &str, most: usize) -> Vec<String> {
-    let symbols: Vec<char> = shortened(text, SENTENCE_MAX).chars().collect();
-    let (mut lines, mut rest) = (Vec::new(), symbols.as_slice());
-    while rest.len() > most {
-        let space = rest[..=most].iter().rposition(|symbol| *symbol == ' ').filter(|space| *space > 0);
-        lines.push(rest[..space.unwrap_or(most)].iter().collect());
-        rest = &rest[space.map_or(most, |space| space + 1)..];
-    }
-    lines.push(rest.iter().collect());
-    lines
+    crate::base::text::wrapped(&shortened(text, SENTENCE_MAX), textwrap::Options::new(most))
 }
 
 /// What follows the words of a call that did not succeed.

@@ -1,6 +1,6 @@
 //! Tidies what processes have printed: a test runner's own lines go, and the lines of a Rust panic become one.
 
-use super::{Entry, Kind};
+use super::{Kind, StoryEntry};
 
 pub(crate) const PANIC: &str = "panicked at ";
 /// The most lines of a panic's message that are joined.
@@ -21,8 +21,8 @@ const OF_RUNNERS: [&str; 12] = [
     "short test summary info",
 ];
 
-pub(super) fn tidy(entries: Vec<Entry>) -> Vec<Entry> {
-    let (mut kept, mut joined) = (Vec::<Entry>::new(), None);
+pub(super) fn tidy(entries: Vec<StoryEntry>) -> Vec<StoryEntry> {
+    let (mut kept, mut joined) = (Vec::<StoryEntry>::new(), None);
     for mut entry in entries {
         let is_line = matches!(entry.kind, Kind::Line | Kind::Error);
         let text = entry.text.strip_prefix("final: ").unwrap_or(&entry.text);
@@ -73,7 +73,7 @@ mod tests {
             === RUN   A\n\nthread 'a' (7) panicked at a.rs:1:2:\nlost\n  left: 1\n right: 2\n\
             note: run with `RUST_BACKTRACE=1` environment variable to display a backtrace\nbye";
         let note = Note { place: 0, at: 0, event: 0, replica: ReplicaId(0), line: String::new() };
-        let entries = tidy(printed.lines().map(|line| Entry::new(&note, Kind::Line, line)).collect());
+        let entries = tidy(printed.lines().map(|line| StoryEntry::new(&note, Kind::Line, line)).collect());
         let texts: Vec<_> = entries.iter().map(|entry| &entry.text).collect();
         assert_eq!(texts, ["running 2 compactions", "panicked at a.rs:1:2: lost; left: 1; right: 2", "bye"]);
     }

@@ -4,17 +4,17 @@
 use sim::invariants::liveness;
 use sim::invariants::process::no_panic;
 use sim::observers::journal::NodeStep;
-use sim::observers::sites::Deed;
+use sim::observers::sites::SiteKind;
 use sim::{Action, ActionKind, Case, ReplicaId, ReplicaSet, RunOptions, Target, Verdict, Violation};
 
 use super::relevance::{AT_FAULT, NAMED};
-use super::{Entry, Kind};
+use super::{Kind, StoryEntry};
 use crate::systems::Engine;
 
 /// Beside a loss that stands out, so many others are told.
 const BESIDE_MAX: usize = 2;
 
-pub(super) fn weigh(entries: &mut [Entry], case: &Case, engine: &Engine, violation: &Violation) {
+pub(super) fn weigh(entries: &mut [StoryEntry], case: &Case, engine: &Engine, violation: &Violation) {
     if entries.iter().all(|entry| entry.kind != Kind::Loss) {
         return;
     }
@@ -57,12 +57,12 @@ pub(super) fn weigh(entries: &mut [Entry], case: &Case, engine: &Engine, violati
 }
 
 /// If the violation is that a server has ended: the last file that it has opened or read since its restart.
-fn last_read(entries: &[Entry], engine: &Engine, violation: &Violation) -> Option<(ReplicaId, String)> {
+fn last_read(entries: &[StoryEntry], engine: &Engine, violation: &Violation) -> Option<(ReplicaId, String)> {
     let machine = violation.replicas.iter().next().filter(|_| violation.invariant == no_panic::NAME)?;
     let restart = entries.iter().rfind(|entry| entry.machine == machine && entry.kind == Kind::Return)?;
     let mut own = engine.journal().iter().filter(|((_, event), id, _)| *id == machine && *event >= restart.event);
     let (.., NodeStep::Visited(site)) = own
-        .rfind(|(.., step)| matches!(step, NodeStep::Visited(site) if matches!(site.deed, Deed::Open | Deed::Read)))?
+        .rfind(|(.., step)| matches!(step, NodeStep::Visited(site) if matches!(site.site_kind, SiteKind::Open | SiteKind::Read)))?
     else {
         return None;
     };

@@ -22,7 +22,7 @@ pub(crate) use packets::{Labels, Packet};
 
 /// Something that happened at one machine.
 #[derive(Clone, Debug)]
-pub(crate) struct Entry {
+pub(crate) struct StoryEntry {
     pub at: Time,
     pub event: u64,
     pub machine: ReplicaId,
@@ -61,35 +61,35 @@ pub(crate) enum Kind {
 /// The entries of a run, in order.
 #[derive(Clone, Debug)]
 pub(crate) struct Story {
-    pub entries: Vec<Entry>,
+    pub entries: Vec<StoryEntry>,
     /// The event of the first fault at each time.
     pub faults: BTreeMap<Time, u64>,
 }
 
-impl Entry {
-    fn new(note: &Note, kind: Kind, text: &str) -> Entry {
+impl StoryEntry {
+    fn new(note: &Note, kind: Kind, text: &str) -> StoryEntry {
         let Note { at, event, replica: machine, place, .. } = *note;
-        Entry { at, event, machine, kind, text: text.into(), weight: 0, repeats: 0, emphasis: None, place }
+        StoryEntry { at, event, machine, kind, text: text.into(), weight: 0, repeats: 0, emphasis: None, place }
     }
 
-    fn of_line(note: &Note, wording: Wording) -> Entry {
+    fn of_line(note: &Note, wording: Wording) -> StoryEntry {
         match note.line.strip_prefix("vopr: ") {
-            Some(loss) if loss.starts_with("the power failure ") => Entry::new(note, Kind::Loss, loss),
-            Some(remark) => Entry::new(note, Kind::Remark, remark),
-            None if let Some(words) = note.line.strip_prefix(STEP_LINE) => Entry::new(note, Kind::Step, words),
+            Some(loss) if loss.starts_with("the power failure ") => StoryEntry::new(note, Kind::Loss, loss),
+            Some(remark) => StoryEntry::new(note, Kind::Remark, remark),
+            None if let Some(words) = note.line.strip_prefix(STEP_LINE) => StoryEntry::new(note, Kind::Step, words),
             None => {
                 // The lines of a driver begin with its name.
                 let own = note.line.strip_prefix(&format!("{}: ", wording.machine(note.replica.0)));
                 let line = own.unwrap_or(&note.line);
                 if own.is_some() && line.starts_with("ended with ") {
-                    return Entry::new(note, Kind::Remark, &format!("the command {line}"));
+                    return StoryEntry::new(note, Kind::Remark, &format!("the command {line}"));
                 }
-                Entry::new(note, if error_in(line).is_some() { Kind::Error } else { Kind::Line }, line)
+                StoryEntry::new(note, if error_in(line).is_some() { Kind::Error } else { Kind::Line }, line)
             }
         }
     }
 
-    fn of_change((place, seen): (usize, &Seen)) -> Option<Entry> {
+    fn of_change((place, seen): (usize, &Seen)) -> Option<StoryEntry> {
         let (kind, verb) = match seen.what {
             Observation::Crashed => (Kind::Stop, "goes down"),
             Observation::Restarted => (Kind::Return, "starts again"),
@@ -98,7 +98,7 @@ impl Entry {
             _ => return None,
         };
         let note = Note { place, at: seen.at, event: seen.event, replica: seen.who.replica()?, line: String::new() };
-        Some(Entry::new(&note, kind, verb))
+        Some(StoryEntry::new(&note, kind, verb))
     }
 
     /// Whether it says that a server has ended by itself.
@@ -121,9 +121,9 @@ impl Story {
     /// The story of the engine's last run, which was recorded, up to the event `last`.
     pub fn of(case: &Case, engine: &Engine, violation: Option<&Violation>, last: u64) -> Story {
         let wording = engine.system().wording();
-        let mut entries = lines::tidy(engine.notes().iter().map(|note| Entry::of_line(note, wording)).collect());
+        let mut entries = lines::tidy(engine.notes().iter().map(|note| StoryEntry::of_line(note, wording)).collect());
         entries.extend(packets::entries(engine));
-        entries.extend(engine.recorded().iter().enumerate().filter_map(Entry::of_change));
+        entries.extend(engine.recorded().iter().enumerate().filter_map(StoryEntry::of_change));
         entries.retain(|entry| entry.event <= last);
         entries.sort_by_key(|entry| entry.place);
         relevance::weigh(&mut entries, engine, violation);
@@ -136,7 +136,7 @@ impl Story {
     }
 
     /// The positions of the `most` heaviest entries that are wanted, in order. Of equal ones, the later count.
-    pub fn heaviest(&self, most: usize, is_wanted: impl Fn(&Entry) -> bool) -> Vec<usize> {
+    pub fn heaviest(&self, most: usize, is_wanted: impl Fn(&StoryEntry) -> bool) -> Vec<usize> {
         let mut places: Vec<_> = (0..self.entries.len()).filter(|place| is_wanted(&self.entries[*place])).collect();
         places.sort_by_key(|place| std::cmp::Reverse((self.entries[*place].weight, *place)));
         places.truncate(most);

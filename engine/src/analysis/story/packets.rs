@@ -8,7 +8,7 @@ use sim::observers::notes::SentPacket;
 use sim::observers::trace::Note;
 use sim::{Case, Observation, ReplicaId, Time};
 
-use super::{Entry, Kind};
+use super::{Kind, StoryEntry};
 use crate::base::clock::Clock;
 use crate::systems::Engine;
 
@@ -89,21 +89,21 @@ fn pieces(engine: &Engine) -> Vec<Sent<'_>> {
     pieces
 }
 
-pub(super) fn entries(engine: &Engine) -> Vec<Entry> {
-    let (mut entries, mut heads) = (Vec::<Entry>::new(), BTreeMap::new());
+pub(super) fn entries(engine: &Engine) -> Vec<StoryEntry> {
+    let (mut entries, mut heads) = (Vec::<StoryEntry>::new(), BTreeMap::new());
     for Sent { note, part, packet, words } in pieces(engine) {
         let key = (note.event, part.map(|(stream, _)| stream));
         // A piece without words continues the one before it, and the message has arrived once all its pieces have.
         if !words.is_empty() {
             heads.insert(key, entries.len());
-            entries.push(Entry::new(note, Kind::Packet(packet), words));
+            entries.push(StoryEntry::new(note, Kind::Packet(packet), words));
         } else if let Some(Kind::Packet(whole)) = heads.get(&key).map(|place| &mut entries[*place].kind) {
             whole.took = whole.took.zip(packet.took).map(|(one, other)| one.max(other));
             whole.was_dropped |= packet.was_dropped;
         }
     }
     // That a connection opens and closes says nothing beside its data.
-    let is_routine = |entry: &Entry| match &*entry.text {
+    let is_routine = |entry: &StoryEntry| match &*entry.text {
         "connect" => entry.packet().is_some_and(|packet| packet.mishap().is_none()),
         text => text == "close",
     };
@@ -112,7 +112,7 @@ pub(super) fn entries(engine: &Engine) -> Vec<Entry> {
 }
 
 /// Points out the message that the faults have hit, if there is only one.
-pub(super) fn emphasize(entries: &mut [Entry], case: &Case) {
+pub(super) fn emphasize(entries: &mut [StoryEntry], case: &Case) {
     // After a restart, the failure may as well depend on what the node has forgotten.
     if entries.iter().any(|entry| entry.kind == Kind::Return && entry.text.contains("starts again")) {
         return;

@@ -8,7 +8,7 @@ use sim::base::time::MILLISECOND;
 use sim::world::failover::is_of_failover;
 use sim::{Observation, ReplicaId, Time, Violation};
 
-use super::{Entry, Kind};
+use super::{Kind, StoryEntry};
 use crate::systems::Engine;
 
 pub(super) const NAMED: u32 = 90;
@@ -30,7 +30,7 @@ const RARE_LINES_MAX: usize = 8;
 /// So many ids of a violation are followed.
 const IDS_MAX: usize = 2;
 
-pub(super) fn weigh(entries: &mut [Entry], engine: &Engine, violation: Option<&Violation>) {
+pub(super) fn weigh(entries: &mut [StoryEntry], engine: &Engine, violation: Option<&Violation>) {
     if let Some(violation) = violation.filter(|it| is_of_failover(it)) {
         return weigh_outage(entries, engine, violation);
     }
@@ -53,7 +53,7 @@ pub(super) fn weigh(entries: &mut [Entry], engine: &Engine, violation: Option<&V
     if let Some(violation) = violation.filter(|_| engine.witness().is_none()) {
         // What the machine was last sent, and what it last logged.
         for machine in violation.replicas.iter() {
-            let is_input = |entry: &&mut Entry| entry.packet().is_none_or(|packet| packet.to == machine);
+            let is_input = |entry: &&mut StoryEntry| entry.packet().is_none_or(|packet| packet.to == machine);
             fade(entries[..end].iter_mut().rev().filter(is_input), Some(machine), AT_VIOLATION);
         }
         follow_ids(entries, &violation.seen);
@@ -65,8 +65,8 @@ pub(super) fn weigh(entries: &mut [Entry], engine: &Engine, violation: Option<&V
 }
 
 /// A system logs the steps that it seldom takes, and a failure mostly needs those. Its start is no such step.
-fn raise_rare_lines(entries: &mut [Entry]) {
-    let mut sorts = BTreeMap::<_, Vec<&mut Entry>>::new();
+fn raise_rare_lines(entries: &mut [StoryEntry]) {
+    let mut sorts = BTreeMap::<_, Vec<&mut StoryEntry>>::new();
     for entry in entries.iter_mut().filter(|entry| entry.kind == Kind::Line && is_telling(entry)) {
         sorts.entry(without_ids(&entry.text)).or_default().push(entry);
     }
@@ -78,11 +78,11 @@ fn raise_rare_lines(entries: &mut [Entry]) {
 
 /// A sort of line that begins after a fault, and whose last one is worth telling, is a symptom that lasts. Its first
 /// one shows when the system broke.
-fn raise_lasting_lines(entries: &mut [Entry], engine: &Engine) {
+fn raise_lasting_lines(entries: &mut [StoryEntry], engine: &Engine) {
     let Some(fault) = engine.recorded().iter().find(|seen| matches!(seen.what, Observation::Injected { .. })) else {
         return;
     };
-    let mut sorts = BTreeMap::<_, Vec<&mut Entry>>::new();
+    let mut sorts = BTreeMap::<_, Vec<&mut StoryEntry>>::new();
     for entry in entries.iter_mut().filter(|entry| entry.kind == Kind::Line && is_telling(entry)) {
         sorts.entry((entry.machine, without_ids(&entry.text))).or_default().push(entry);
     }
@@ -96,7 +96,7 @@ fn raise_lasting_lines(entries: &mut [Entry], engine: &Engine) {
 
 /// A core that does not serve says why in its logs, from the last fault on. Its traffic is mostly retries, and what
 /// follows the violation is the repair.
-fn weigh_outage(entries: &mut [Entry], engine: &Engine, violation: &Violation) {
+fn weigh_outage(entries: &mut [StoryEntry], engine: &Engine, violation: &Violation) {
     let faults = engine.recorded().iter().filter(|seen| matches!(seen.what, Observation::Injected { .. }));
     let begin = faults.map(|seen| seen.at).rfind(|at| *at <= violation.at).unwrap_or(0);
     let end = entries.partition_point(|entry| entry.at <= violation.at);
@@ -117,7 +117,7 @@ fn weigh_outage(entries: &mut [Entry], engine: &Engine, violation: &Violation) {
 
 /// Programs ask for optional features at each start, and do without. Such a call matters only if it is new, and the violation
 /// follows at once.
-fn drop_survived_calls(entries: &mut [Entry], violation: Option<&Violation>) {
+fn drop_survived_calls(entries: &mut [StoryEntry], violation: Option<&Violation>) {
     let mut seen = BTreeSet::new();
     for entry in entries.iter_mut().filter(|entry| entry.text.contains(" is not simulated, and fails with ")) {
         let is_last = violation.is_some_and(|it| it.replicas.has(entry.machine) && it.at <= entry.at + MILLISECOND);
@@ -128,9 +128,9 @@ fn drop_survived_calls(entries: &mut [Entry], violation: Option<&Violation>) {
 }
 
 /// Gives the first of these entries that concern a machine falling weights. Of a poll or a retry, only the first counts.
-fn fade<'a>(entries: impl Iterator<Item = &'a mut Entry>, machine: Option<ReplicaId>, first: u32) {
+fn fade<'a>(entries: impl Iterator<Item = &'a mut StoryEntry>, machine: Option<ReplicaId>, first: u32) {
     let mut seen = BTreeSet::new();
-    let concerns = |entry: &Entry, id| entry.machine == id || entry.packet().is_some_and(|packet| packet.to == id);
+    let concerns = |entry: &StoryEntry, id| entry.machine == id || entry.packet().is_some_and(|packet| packet.to == id);
     let near = entries.filter(|entry| is_telling(entry) && machine.is_none_or(|id| concerns(entry, id)));
     let new = near.filter(|entry| seen.insert((entry.machine, entry.text.clone())));
     for (weight, entry) in (first / 2..=first).rev().step_by(FADING).zip(new) {
@@ -139,7 +139,7 @@ fn fade<'a>(entries: impl Iterator<Item = &'a mut Entry>, machine: Option<Replic
 }
 
 /// The frames of a stack trace and the rules of a report say nothing by themselves.
-fn is_telling(entry: &Entry) -> bool {
+fn is_telling(entry: &StoryEntry) -> bool {
     let text = entry.text.strip_prefix("final: ").unwrap_or(&entry.text);
     // Some loggers indent each line, and begin it with the date.
     let has_date = text.trim_start().get(..4).is_some_and(|year| year.bytes().all(|byte| byte.is_ascii_digit()));
@@ -154,7 +154,7 @@ fn ids(text: &str) -> impl Iterator<Item = &str> {
 }
 
 /// Raises the entries that have a rare id of the violation, and the replies to them.
-fn follow_ids(entries: &mut [Entry], seen: &str) {
+fn follow_ids(entries: &mut [StoryEntry], seen: &str) {
     // An exit code names nothing, and a plain number is a weak hint beside a word.
     let seen = seen.replace("exit code ", "exit_code_");
     let mut wanted: Vec<_> = ids(&seen).filter(|id| !id.starts_with("exit_code_")).collect();
@@ -162,10 +162,11 @@ fn follow_ids(entries: &mut [Entry], seen: &str) {
         wanted.retain(|id| id.contains(char::is_alphabetic));
     }
     let mentions = |id: &str| -> Vec<usize> {
-        let has_it = |entry: &Entry| is_telling(entry) && !entry.is_binary() && ids(&entry.text).any(|it| it == id);
+        let has_it =
+            |entry: &StoryEntry| is_telling(entry) && !entry.is_binary() && ids(&entry.text).any(|it| it == id);
         let mut counts = BTreeMap::<_, u32>::new();
         // A request that is sent again may be the bug, and one that is sent all the time is a poll.
-        let mut is_new = |entry: &Entry| {
+        let mut is_new = |entry: &StoryEntry| {
             *counts.entry((entry.machine, entry.text.clone())).and_modify(|count| *count += 1).or_insert(1) <= 3
         };
         (0..entries.len()).filter(|place| has_it(&entries[*place]) && is_new(&entries[*place])).collect()
@@ -175,7 +176,7 @@ fn follow_ids(entries: &mut [Entry], seen: &str) {
         let [entry, later @ ..] = &mut entries[place..] else { continue };
         entry.weight = NAMED;
         let Some(asked) = entry.packet() else { continue };
-        let is_reply = |other: &&mut Entry| {
+        let is_reply = |other: &&mut StoryEntry| {
             other.machine == asked.to
                 && other.packet().is_some_and(|it| it.to == entry.machine && it.channel == asked.channel)
         };
@@ -186,7 +187,7 @@ fn follow_ids(entries: &mut [Entry], seen: &str) {
 }
 
 /// Raises vopr's remarks, the first error of each sort at a machine, and the first mishap on each link.
-fn weigh_by_kind(entries: &mut [Entry]) {
+fn weigh_by_kind(entries: &mut [StoryEntry]) {
     let (mut errors, mut links) = (BTreeMap::new(), BTreeSet::new());
     for place in 0..entries.len() {
         let entry = &entries[place];

@@ -41,7 +41,7 @@ pub fn timeline(kmb: &Failure, engine: &Engine, outcome: &Outcome) -> Timeline {
         builder.observe(index, seen);
     }
     notes.for_each(|note| builder.note(note));
-    let (finding, owed) = match (&outcome.verdict, &outcome.beyond_the_promise) {
+    let (finding, guaranteed) = match (&outcome.verdict, &outcome.beyond_the_promise) {
         (Verdict::Violated(violation), _) => (Some(violation), true),
         (_, beyond) => (beyond.as_ref(), false),
     };
@@ -72,7 +72,7 @@ pub fn timeline(kmb: &Failure, engine: &Engine, outcome: &Outcome) -> Timeline {
         },
         messages: builder.messages,
         healed: builder.healed,
-        finding: finding.map(|violation| self::finding(violation, owed)),
+        finding: finding.map(|violation| self::finding(violation, guaranteed)),
         left_out: 0,
         thinned: Vec::new(),
     }
@@ -92,7 +92,7 @@ fn requests(transcript: &Transcript, observed: Vec<Request>) -> Vec<Request> {
     transcript.calls.iter().map(request).collect()
 }
 
-fn finding(violation: &Violation, owed: bool) -> Finding {
+fn finding(violation: &Violation, guaranteed: bool) -> Finding {
     Finding {
         invariant: violation.invariant.to_string(),
         rule: violation.rule.to_string(),
@@ -101,7 +101,7 @@ fn finding(violation: &Violation, owed: bool) -> Finding {
         replicas: violation.replicas.iter().map(|replica| replica.0).collect(),
         expected: format::printable(&violation.expected),
         seen: format::printable(&violation.seen),
-        owed,
+        guaranteed,
     }
 }
 

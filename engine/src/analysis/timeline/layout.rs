@@ -164,7 +164,7 @@ pub(super) fn text_width(text: &str, size: f64) -> f64 {
 pub(super) fn heading(timeline: &Timeline) -> Vec<(&'static str, String)> {
     let mut lines = Vec::new();
     if let Some(finding) = &timeline.shown_finding() {
-        let beyond = if finding.owed { "" } else { " (beyond the promise)" };
+        let beyond = if finding.guaranteed { "" } else { " (beyond the promise)" };
         lines.push(("violation", format!("{}: {}{beyond}", finding.invariant, finding.rule)));
         for (name, text) in [("expected", &finding.expected), ("seen", &finding.seen)] {
             let line = format!("{name}: {text}");
@@ -187,18 +187,7 @@ pub(super) fn heading(timeline: &Timeline) -> Vec<(&'static str, String)> {
 
 /// Wraps a text into lines of at most `most` characters, between words where possible.
 fn wrapped(text: &str, most: usize) -> Vec<String> {
-    let mut lines = vec![String::new()];
-    for word in text.split(' ') {
-        let line = lines.last_mut().expect("there is one");
-        if !line.is_empty() && line.chars().count() + 1 + word.chars().count() > most {
-            lines.push(word.to_string());
-        } else {
-            if !line.is_empty() {
-                line.push(' ');
-            }
-            line.push_str(word);
-        }
-    }
+    let mut lines = crate::base::text::wrapped(text, textwrap::Options::new(most).break_words(false));
     lines.truncate(4);
     lines
 }

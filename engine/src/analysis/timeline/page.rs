@@ -128,8 +128,8 @@ fn heading(timeline: &Timeline) -> Markup {
     let Timeline { name, scenario, system, bugs, .. } = timeline;
     html! {
         @match &timeline.shown_finding() {
-            Some(Finding { invariant, rule, owed, .. }) => {
-                h1.violation { (invariant) ": " (rule) @if !owed { " (beyond the promise)" } }
+            Some(Finding { invariant, rule, guaranteed, .. }) => {
+                h1.violation { (invariant) ": " (rule) @if !guaranteed { " (beyond the promise)" } }
             }
             None => { h1 { "A run of " (scenario) " without a violation" } }
         }

@@ -10,7 +10,7 @@ use super::layout::{self, N, WIDTH, text_width};
 use super::model::Timeline;
 use super::svg::{STYLE, STYLE_DARK};
 use crate::analysis::picture::shortened;
-use crate::analysis::story::{Entry, Kind, Story};
+use crate::analysis::story::{Kind, Story, StoryEntry};
 use crate::base::format;
 
 /// How many entries a picture has at first, and at most.
@@ -21,24 +21,24 @@ const ROW: f64 = 24.0;
 const LEFT: f64 = 110.0;
 const LETTERS_MAX: usize = 150;
 
-enum Row<'a> {
-    Entry(&'a Entry),
+enum SequenceRow<'a> {
+    StoryEntry(&'a StoryEntry),
     /// A fault or the violation, with its CSS class.
     Banner(&'static str, String),
     /// So many entries are left out, from this one on.
-    Gap(&'a Entry, usize),
+    Gap(&'a StoryEntry, usize),
 }
 
 pub(super) struct Sequence<'a> {
     timeline: &'a Timeline,
-    rows: Vec<(Time, Row<'a>)>,
+    rows: Vec<(Time, SequenceRow<'a>)>,
 }
 
 impl<'a> Sequence<'a> {
     /// At most so many entries within the time and the machines of the timeline.
     pub fn new(timeline: &'a Timeline, story: &'a Story, most: usize) -> Self {
         let has_lane = |id: sim::ReplicaId| timeline.lanes.iter().any(|lane| lane.replica == id.0);
-        let is_inside = |entry: &Entry| {
+        let is_inside = |entry: &StoryEntry| {
             (timeline.from..=timeline.to).contains(&entry.at)
                 && has_lane(entry.machine)
                 && entry.packet().is_none_or(|packet| has_lane(packet.to))
@@ -47,36 +47,37 @@ impl<'a> Sequence<'a> {
         let is_injected = |at: Time| story.faults.contains_key(&at);
         let faults =
             timeline.faults.iter().filter(|fault| fault.skipped.is_none() && fault.at.is_some_and(is_injected));
-        let mut rows: Vec<_> =
-            faults.filter_map(|it| Some((it.at?, Row::Banner("fault", format!("fault: {}", it.words))))).collect();
+        let mut rows: Vec<_> = faults
+            .filter_map(|it| Some((it.at?, SequenceRow::Banner("fault", format!("fault: {}", it.words)))))
+            .collect();
         // Whoever has chosen a range wants to see what is in it.
         let takes_any = most > BRIEF || timeline.from > 0 || timeline.finding.is_none();
         let mut next = 0;
         for place in story.heaviest(most, |entry| is_inside(entry) && (takes_any || entry.weight > 0)) {
             match story.entries[next..place].iter().filter(|entry| is_inside(entry)).collect::<Vec<_>>()[..] {
                 [] => {}
-                [only] if only.kind != Kind::Loss => rows.push((only.at, Row::Entry(only))),
-                ref all => rows.push((all[0].at, Row::Gap(all[0], all.len()))),
+                [only] if only.kind != Kind::Loss => rows.push((only.at, SequenceRow::StoryEntry(only))),
+                ref all => rows.push((all[0].at, SequenceRow::Gap(all[0], all.len()))),
             }
-            rows.push((story.entries[place].at, Row::Entry(&story.entries[place])));
+            rows.push((story.entries[place].at, SequenceRow::StoryEntry(&story.entries[place])));
             next = place + 1;
         }
         let rest = || story.entries[next..].iter().filter(|entry| is_inside(entry));
-        rows.extend(rest().next().map(|first| (first.at, Row::Gap(first, rest().count()))));
+        rows.extend(rest().next().map(|first| (first.at, SequenceRow::Gap(first, rest().count()))));
         let finding = timeline.shown_finding();
-        rows.extend(finding.map(|it| (it.at, Row::Banner("flag", format!("{}: {}", it.invariant, it.rule)))));
+        rows.extend(finding.map(|it| (it.at, SequenceRow::Banner("flag", format!("{}: {}", it.invariant, it.rule)))));
         // A fault may follow a step at the same instant, and then its effects do.
-        let rank = |at: Time, row: &Row<'_>| match row {
-            Row::Banner("fault", _) => story.faults.get(&at).copied().unwrap_or(0),
-            Row::Banner(..) => u64::MAX,
-            Row::Entry(entry) | Row::Gap(entry, _) => entry.event,
+        let rank = |at: Time, row: &SequenceRow<'_>| match row {
+            SequenceRow::Banner("fault", _) => story.faults.get(&at).copied().unwrap_or(0),
+            SequenceRow::Banner(..) => u64::MAX,
+            SequenceRow::StoryEntry(entry) | SequenceRow::Gap(entry, _) => entry.event,
         };
         rows.sort_by_key(|(at, row)| (*at, rank(*at, row)));
         Sequence { timeline, rows }
     }
 
     pub fn has_gaps(&self) -> bool {
-        self.rows.iter().any(|(_, row)| matches!(row, Row::Gap(..)))
+        self.rows.iter().any(|(_, row)| matches!(row, SequenceRow::Gap(..)))
     }
 
     /// One line for each row.
@@ -84,7 +85,7 @@ impl<'a> Sequence<'a> {
         let name = |id: sim::ReplicaId| self.timeline.wording().machine(id.0);
         self.rows.iter().fold(String::new(), |mut text, (at, row)| {
             let who = match row {
-                Row::Entry(entry) => match entry.packet() {
+                SequenceRow::StoryEntry(entry) => match entry.packet() {
                     Some(packet) => format!("{} -> {}, ", name(entry.machine), name(packet.to)),
                     None => format!("{}: ", name(entry.machine)),
                 },
@@ -123,7 +124,7 @@ impl<'a> Sequence<'a> {
                 }
                 @for (number, (at, row)) in self.rows.iter().enumerate() {
                     g transform={ "translate(0 " (top + ROW * (number + 1) as f64) ")" } {
-                        @if !matches!(row, Row::Gap(..)) {
+                        @if !matches!(row, SequenceRow::Gap(..)) {
                             text.minor text-anchor="end" x=(LEFT - 10.0) y="-4" { (format::moment(*at)) }
                         }
                         (self.draw(row))
@@ -140,16 +141,16 @@ impl<'a> Sequence<'a> {
     }
 
     /// Draws a row above the line y = 0.
-    fn draw(&self, row: &Row<'_>) -> Markup {
+    fn draw(&self, row: &SequenceRow<'_>) -> Markup {
         let words = shortened(&row.words(), LETTERS_MAX);
         let width = text_width(&words, 12.0) + 12.0;
         let fitted = |middle: f64| middle.min(WIDTH - 8.0 - width / 2.0).max(LEFT + width / 2.0);
         match row {
-            Row::Gap(..) => html! { text.minor x=(LEFT) y="-4" { (words) } },
-            Row::Banner(class, _) => html! {
+            SequenceRow::Gap(..) => html! { text.minor x=(LEFT) y="-4" { (words) } },
+            SequenceRow::Banner(class, _) => html! {
                 g.(class) { rect x=(LEFT) y="-17" width=(WIDTH - LEFT - 8.0) height="19" rx="3" {} text x=(LEFT + 8.0) y="-4" { (words) } }
             },
-            Row::Entry(Entry { machine, kind: Kind::Packet(packet), .. }) => {
+            SequenceRow::StoryEntry(StoryEntry { machine, kind: Kind::Packet(packet), .. }) => {
                 let (from, to) = (self.column(machine.0), self.column(packet.to.0));
                 let back = (from - to).signum() * 8.0;
                 html! {
@@ -161,7 +162,7 @@ impl<'a> Sequence<'a> {
                     }
                 }
             }
-            Row::Entry(entry) => {
+            SequenceRow::StoryEntry(entry) => {
                 let middle = fitted(self.column(entry.machine.0));
                 let class = match entry.kind {
                     Kind::Line | Kind::Step => "logged",
@@ -180,16 +181,16 @@ impl<'a> Sequence<'a> {
     }
 }
 
-impl Row<'_> {
+impl SequenceRow<'_> {
     fn words(&self) -> String {
         match self {
-            Row::Gap(_, count) => format!("\u{22ef} {count} more"),
-            Row::Banner(_, words) => words.clone(),
-            Row::Entry(Entry { kind: Kind::Packet(packet), text, .. }) => {
+            SequenceRow::Gap(_, count) => format!("\u{22ef} {count} more"),
+            SequenceRow::Banner(_, words) => words.clone(),
+            SequenceRow::StoryEntry(StoryEntry { kind: Kind::Packet(packet), text, .. }) => {
                 let mishap = packet.mishap().map(|mishap| format!(" ({mishap})")).unwrap_or_default();
                 format!("{}: {}{mishap}", packet.channel, text.trim_matches('`'))
             }
-            Row::Entry(entry) => entry.text.clone(),
+            SequenceRow::StoryEntry(entry) => entry.text.clone(),
         }
     }
 }

@@ -440,7 +440,7 @@ fn finding(finding: &Finding, timeline: &Timeline, layout: &Layout) -> Markup {
     let width = layout::text_width(&words, 12.0) + 16.0;
     let start = (x - width / 2.0).clamp(layout.left, WIDTH - RIGHT - width);
     html! {
-        g.finding.beyond[!finding.owed] data-t=[layout.time(finding.at)] {
+        g.finding.beyond[!finding.guaranteed] data-t=[layout.time(finding.at)] {
             title { (finding.invariant) ": " (finding.rule) "; expected: " (finding.expected) "; seen: " (finding.seen) }
             path data-a=[layout.data(x)] data-y=[layout.data(0.0)] transform={ "translate(" (N(x)) " 0)" } d={ "M0 " (N(top)) "V" (N(bottom)) } {}
             @for (index, lane) in timeline.lanes.iter().enumerate() {

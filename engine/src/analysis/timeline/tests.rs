@@ -40,7 +40,7 @@ fn texts<'a>(document: &'a roxmltree::Document<'_>, class: &str) -> Vec<&'a str>
 fn every_regression_can_be_drawn_and_its_lanes_have_no_gaps() {
     for kmb in regressions() {
         let timeline = build::replay(&kmb).expect("it runs");
-        let broken = timeline.finding.as_ref().is_some_and(|finding| finding.owed);
+        let broken = timeline.finding.as_ref().is_some_and(|finding| finding.guaranteed);
         assert_eq!(broken, !kmb.case.bugs.is_empty(), "{}", kmb.case.scenario);
         for lane in &timeline.lanes {
             let mut at = 0;

@@ -70,8 +70,8 @@ pub(super) fn without_heading(timeline: &Timeline, width: usize, show: Show) -> 
 pub(super) fn heading(timeline: &Timeline) -> String {
     let mut text = String::new();
     if let Some(finding) = &timeline.shown_finding() {
-        let style = if finding.owed { BAD } else { DOUBTFUL };
-        let beyond = if finding.owed { "" } else { " (beyond the promise)" };
+        let style = if finding.guaranteed { BAD } else { DOUBTFUL };
+        let beyond = if finding.guaranteed { "" } else { " (beyond the promise)" };
         let _ = writeln!(text, "{}: {}{beyond}", styled(style, &finding.invariant), finding.rule);
         let replicas: Vec<String> = finding.replicas.iter().map(|id| timeline.wording().machine(*id)).collect();
         let whom = if replicas.is_empty() { String::new() } else { format!(", {}", replicas.join(" and ")) };

@@ -38,7 +38,7 @@ use opening::Opening;
 use setup::Settings;
 pub use setup::Setup;
 
-struct Entry {
+struct RunningTarget {
     executor: Executor,
     target: Target,
     settings: Settings,
@@ -54,7 +54,7 @@ struct Entry {
 
 thread_local! {
     static SETUP: Cell<Setup> = Cell::default();
-    static ENTRY: RefCell<Option<Entry>> = const { RefCell::new(None) };
+    static ENTRY: RefCell<Option<RunningTarget>> = const { RefCell::new(None) };
 }
 
 /// Runs one input of a target, and reports to libFuzzer which states it reached.
@@ -98,11 +98,11 @@ pub fn start(target: &str, setup: Setup) {
     }
 }
 
-fn with_entry<T>(target: &str, body: impl FnOnce(&mut Entry) -> T) -> Result<T, Error> {
+fn with_entry<T>(target: &str, body: impl FnOnce(&mut RunningTarget) -> T) -> Result<T, Error> {
     ENTRY.with_borrow_mut(|entry| {
         if entry.is_none() {
             crate::base::lock_file::check_one_copy_of_properties()?;
-            let mut new = Entry::new(target, SETUP.get().settings()?)?;
+            let mut new = RunningTarget::new(target, SETUP.get().settings()?)?;
             terminal::tell(&new.subject());
             if let Some(file) = shrinking::file(&std::env::args_os().skip(1).collect::<Vec<_>>()) {
                 new.minimize(read_bounded(&file).map_err(|error| Error::io("read", &file, &error, "check the path"))?);
@@ -177,10 +177,10 @@ fn group(cause: &Cause) -> String {
     format!("DEDUP_TOKEN: {id}\npanic: FuzzerHash={id}h {words}")
 }
 
-impl Entry {
+impl RunningTarget {
     fn new(target: &str, settings: Settings) -> Result<Self, Error> {
         let target = Target::find(settings.system, target, None)?;
-        Ok(Entry {
+        Ok(RunningTarget {
             executor: Executor::new(Engine::for_search(settings.system), settings.known.clone()),
             mutator: Mutator::new(&target.choice),
             target,
@@ -323,7 +323,7 @@ mod tests {
     use crate::systems::REFERENCE;
 
     /// The empty input breaks an invariant in it.
-    fn entry(directory: &Path) -> Entry {
+    fn entry(directory: &Path) -> RunningTarget {
         let (bugs, directory) = (vec!["dvc-inflated-commit".to_string()], directory.to_path_buf());
         let settings = Settings {
             system: &REFERENCE,
@@ -333,10 +333,10 @@ mod tests {
             directory,
             project: Project::default(),
         };
-        Entry::new("byzantine_dvc", settings).unwrap()
+        RunningTarget::new("byzantine_dvc", settings).unwrap()
     }
 
-    fn crash_of(entry: &mut Entry) -> Option<String> {
+    fn crash_of(entry: &mut RunningTarget) -> Option<String> {
         let ended = catch_unwind(AssertUnwindSafe(|| entry.run(&[], |slots| assert!(!slots.is_empty()))));
         ended.err().map(|words| *words.downcast::<String>().expect("words"))
     }
@@ -358,7 +358,7 @@ mod tests {
     #[test]
     fn a_restarted_process_gets_past_a_saved_crash_of_its_first_inputs() {
         let directory = tempfile::tempdir().unwrap();
-        let mut entry = Entry { is_restarted: true, ..entry(directory.path()) };
+        let mut entry = RunningTarget { is_restarted: true, ..entry(directory.path()) };
         assert!(crash_of(&mut entry).is_some() && crash_of(&mut entry).is_none());
         entry.is_searching = true;
         assert!(crash_of(&mut entry).is_some());
@@ -382,7 +382,7 @@ mod tests {
         let (_, cause) = entry.minimized.replace((Vec::new(), Some(Cause::new("liveness", "other", None)))).unwrap();
         assert_eq!(crash_of(&mut entry), None);
         entry.minimized = None;
-        entry.executor.known.add(known::Entry::of(&cause.unwrap(), "planted"));
+        entry.executor.known.add(known::KnownBug::of(&cause.unwrap(), "planted"));
         assert_eq!(crash_of(&mut entry), None);
     }
 
@@ -401,7 +401,7 @@ mod tests {
             directory: PathBuf::new(),
             project: Project::default(),
         };
-        let mut entry = Entry::new("byzantine_dvc", settings).unwrap();
+        let mut entry = RunningTarget::new("byzantine_dvc", settings).unwrap();
         assert!(!past_known::is_worth_it(&[], false));
         let [new, old, replayed] = [true, true, false].map(|is_searching| {
             entry.is_searching = is_searching;

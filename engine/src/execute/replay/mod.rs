@@ -32,7 +32,7 @@ use crate::migrate::revision::{self, REVISION};
 use crate::stored::comparison::Comparison;
 use crate::stored::description;
 use crate::stored::kmb::Failure;
-use crate::stored::known::{Entry, Known};
+use crate::stored::known::{Known, KnownBug};
 use crate::systems::{Engine, SystemEntry, wording};
 pub(crate) use fix_evidence::is_fault;
 use fix_evidence::{Demands, Evidence};
@@ -120,7 +120,7 @@ impl Replay {
     }
 
     /// The known cause that explains the violation, if there is one.
-    pub fn known<'a>(&self, known: &'a Known) -> Option<&'a Entry> {
+    pub fn known<'a>(&self, known: &'a Known) -> Option<&'a KnownBug> {
         let last = known.ends(&self.outcome).or_else(|| known.find(self.result.cause()?));
         let last = last.filter(|_| !self.persists_with_remedy);
         let Some(first) = self.passed.first() else { return last };

@@ -6,7 +6,7 @@ use super::without::Without;
 use super::{Benchmark, Trial, blind, trial};
 use crate::base::error::Error;
 use crate::search::fuzzing::Driver;
-use crate::stored::known::Entry;
+use crate::stored::known::KnownBug;
 
 type Progress<'a> = &'a (dyn Fn(usize, usize) + Sync);
 
@@ -27,7 +27,7 @@ impl Without {
     }
 
     /// [`trial::run_until`] without them.
-    pub fn trial(&self, options: &trial::Options, wanted: Option<Entry>, driver: Driver) -> Result<u8, Error> {
+    pub fn trial(&self, options: &trial::Options, wanted: Option<KnownBug>, driver: Driver) -> Result<u8, Error> {
         trial::run_without(options, self, wanted, driver)
     }
 }

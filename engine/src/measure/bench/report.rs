@@ -18,7 +18,7 @@ const COMPARED: [&str; 3] = ["ratio", "p", "A"];
 
 /// The results of one arm for one bug.
 #[derive(Clone, Debug, Serialize)]
-pub struct Row {
+pub struct BenchRow {
     /// The arm.
     pub arm: Arm,
     /// How many trials there were.
@@ -65,7 +65,7 @@ pub struct Line {
     /// The fuzz target in which it was searched for.
     pub target: String,
     /// The results of each arm.
-    pub arms: Vec<Row>,
+    pub arms: Vec<BenchRow>,
     /// Guided search compared with each other arm.
     pub comparisons: Vec<Comparison>,
 }
@@ -334,8 +334,8 @@ fn difference(first: &[Time], second: &[Time]) -> Difference {
     }
 }
 
-fn row(arm: Arm, trials: &[&Trial]) -> Row {
-    Row {
+fn row(arm: Arm, trials: &[&Trial]) -> BenchRow {
+    BenchRow {
         arm,
         trials: trials.len(),
         found: trials.iter().filter(|trial| trial.found.invariant.is_some()).count(),

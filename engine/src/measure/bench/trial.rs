@@ -24,7 +24,7 @@ use crate::search::fuzzing::{Driver, Harness, Next};
 use crate::search::mutator::{Change, MutateBytes, Mutator};
 use crate::search::targets::Target;
 use crate::stored::kmb::Origin;
-use crate::stored::known::{Entry, Known};
+use crate::stored::known::{Known, KnownBug};
 use crate::systems::{Engine, SystemEntry};
 
 /// An upper bound on the actions of a random input (exclusive). The fresh plans of the guided search have the same
@@ -153,14 +153,14 @@ pub fn run(options: &Options, driver: Driver) -> Result<u8, Error> {
 }
 
 /// The same; with a cause, the trial looks for that instead of a planted bug.
-pub fn run_until(options: &Options, wanted: Option<Entry>, driver: Driver) -> Result<u8, Error> {
+pub fn run_until(options: &Options, wanted: Option<KnownBug>, driver: Driver) -> Result<u8, Error> {
     run_without(options, &Without::default(), wanted, driver)
 }
 
 pub(super) fn run_without(
     options: &Options,
     without: &Without,
-    wanted: Option<Entry>,
+    wanted: Option<KnownBug>,
     driver: Driver,
 ) -> Result<u8, Error> {
     let mut trial = Trial::new(options)?;
@@ -218,7 +218,7 @@ impl Wanted {
         let system = run.engine.system();
         let broken = |run: &Run<'_>| run.violation().map(|violation| (violation.invariant, violation.rule));
         let wanted = self.cause.entries().first();
-        let is_another = |wanted: &Entry| wanted.rule != ANY_RULE && self.cause.ends(&run.outcome).is_none();
+        let is_another = |wanted: &KnownBug| wanted.rule != ANY_RULE && self.cause.ends(&run.outcome).is_none();
         self.met_another = broken(run).is_some() && wanted.is_some_and(is_another);
         let found = broken(run).filter(|_| !self.met_another).map(|(invariant, _)| invariant);
         if found.is_some() && wanted.is_none() {

@@ -144,8 +144,7 @@ impl Library {
     /// The names of the strategies, and of their parts that can be switched off.
     pub fn names() -> Vec<&'static str> {
         let strategies = Library::default().strategies().map(|strategy| strategy.name());
-        // `stall` names no strategy, but released commands may switch it off.
-        strategies.into_iter().chain([Rounds::FEEDBACK, "change", "stall"]).collect()
+        strategies.into_iter().chain([Rounds::FEEDBACK, "change"]).collect()
     }
 
     /// Writes the next input, and returns its length.

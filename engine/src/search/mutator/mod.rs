@@ -9,7 +9,7 @@
 //! Mutations search close to known inputs. Most bugs are far from those, but common: a fresh plan of random actions (`fresh.rs`)
 //! finds them sooner. Others take many steps: plans of rounds go on from rare facts (`rounds`). `library.rs` has the strategies
 //! for libraries, and their shares. Small changes of a whole plan (`changed.rs`) serve `regress`.
-//! In the target `swarm`, fresh plans have a cluster and settings of their own, and consist of standing rules (`rules.rs`).
+//! In the target `swarm`, fresh plans have a cluster and settings of their own, and consist of repeating faults (`rules.rs`).
 //! Plans for servers come from a table of sites and faults (`pairs`), and `strategy.rs` lists their strategies.
 //! `vopr bench --without` measures what a part gains.
 //!
@@ -80,7 +80,7 @@ macro_rules! changes {
 
         impl Change {
             /// All of them.
-            pub const ALL: [Change; 19] = [$(Change::$change),*];
+            pub const ALL: [Change; 16] = [$(Change::$change),*];
 
             /// Its name on the command line.
             pub fn name(self) -> &'static str {
@@ -95,24 +95,12 @@ changes! {
     Fresh = "fresh",
     /// Resume from a property or a step toward the goal, and continue differently.
     Continue = "continue",
-    /// Not a part of the mutator; switching it off changes nothing.
-    #[doc(hidden)]
-    #[cfg_attr(feature = "clap", value(hide = true))]
-    Furthest = "furthest",
-    /// The same.
-    #[doc(hidden)]
-    #[cfg_attr(feature = "clap", value(hide = true))]
-    Unusual = "unusual",
     /// Add faults that hit the replica at which something has just happened.
     Aim = "aim",
     /// End all faults soon after the rare state from which a plan resumes.
     Heal = "heal",
     /// libFuzzer's own mutations of bytes.
     Bytes = "bytes",
-    /// Not a part of the mutator; switching it off changes nothing.
-    #[doc(hidden)]
-    #[cfg_attr(feature = "clap", value(hide = true))]
-    Cross = "cross",
     /// Change the seed together with another mutation.
     Reseed = "reseed",
     /// Add an action.

@@ -17,7 +17,7 @@ const AIMED_CONTINUED: u64 = 80;
 const HEALED: u64 = 70;
 /// The percentage of a library's resumed plans that add no fault, and only have other orders of messages and timers.
 const REORDERED: u64 = 30;
-/// The percentage of the others that add a standing rule.
+/// The percentage of the others that add a repeating fault.
 const RULED: u64 = 50;
 /// An upper bound on the random actions behind a rare state (exclusive).
 const FURTHER_MAX: u64 = 4;

@@ -1,4 +1,4 @@
-//! Draws standing rules, such as "at about every third start of a view, crash that replica for 5 ms".
+//! Draws repeating faults, such as "at about every third start of a view, crash that replica for 5 ms".
 //!
 //! A plan has few of them: where everything fails at once, the cluster does no work. `scenarios/src/standing.rs` expands them.
 

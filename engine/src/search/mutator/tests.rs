@@ -115,15 +115,7 @@ fn each_change_affects_only_its_part_of_the_plan() {
                 Change::Drop => assert!(theirs < ours && kept == theirs, "{after:?}"),
                 Change::Move | Change::Retarget | Change::Tweak | Change::Replace => assert_eq!(theirs, ours),
                 Change::Seed | Change::Scenario | Change::Header => assert_eq!(after.actions, before.actions),
-                Change::Fresh
-                | Change::Continue
-                | Change::Furthest
-                | Change::Unusual
-                | Change::Aim
-                | Change::Heal
-                | Change::Bytes
-                | Change::Cross
-                | Change::Reseed => {
+                Change::Fresh | Change::Continue | Change::Aim | Change::Heal | Change::Bytes | Change::Reseed => {
                     unreachable!("no change of a plan")
                 }
             }

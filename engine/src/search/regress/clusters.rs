@@ -5,7 +5,7 @@ use scenarios::Scenario;
 use super::{Builds, Regress};
 use crate::base::error::Error;
 use crate::base::{format, system_file};
-use crate::process::judge::{Ended, PLAIN};
+use crate::process::replay_worker::{Ended, PLAIN};
 
 impl Regress<'_> {
     /// Makes a run without faults on both sides, and refuses clusters whose comparison would say nothing.

@@ -11,7 +11,7 @@ use sim::observers::coverage::Moment;
 
 use super::{Builds, Side};
 use crate::base::error::Error;
-use crate::process::judge::{Answer, Ended, TRACED};
+use crate::process::replay_worker::{Answer, Ended, TRACED};
 use crate::search::fuzzing::INPUT_BYTES_MAX;
 use crate::search::mutator::{Difference, Mutator};
 use crate::search::targets::Target;

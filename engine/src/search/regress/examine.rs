@@ -13,7 +13,7 @@ use crate::analysis::minimize::Strategy;
 use crate::analysis::minimize::shrink::{Shrink, Test};
 use crate::base::error::Error;
 use crate::cases::seeds;
-use crate::process::judge::{Ended, Judged};
+use crate::process::replay_worker::{Ended, Judged};
 
 /// The minimization of a case tries at most so many others.
 const CANDIDATES_MAX: u32 = 80;

@@ -6,8 +6,8 @@ use super::outcome::Compared;
 use super::survey::{Flip, Survey};
 use super::{Basis, Counts, Difference, Kind, Rates, Regress, Side};
 use crate::base::error::Error;
-use crate::process::judge::Ended;
 use crate::process::needed::without_needless_faults;
+use crate::process::replay_worker::Ended;
 use crate::stored::kmb::Failure;
 
 /// Replays the files in both builds, and tells `found` one difference for each unlisted cause that this build shows.

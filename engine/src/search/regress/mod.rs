@@ -14,7 +14,7 @@ use sim::Case;
 
 use crate::base::error::Error;
 use crate::execute::past_known::brief;
-use crate::process::judge::{Answer, COUNTED, Ended, Judge, Judged, PLAIN};
+use crate::process::replay_worker::{Answer, COUNTED, Ended, Judged, PLAIN, ReplayWorker};
 use crate::process::subprocess::Limits;
 use crate::search::targets::Target;
 use crate::stored::kmb::Failure;
@@ -157,7 +157,7 @@ impl Side {
 /// Both builds, the earlier one first.
 struct Builds<'a> {
     system: &'static SystemEntry,
-    judges: [Judge; 2],
+    judges: [ReplayWorker; 2],
     bugs: &'a [Vec<String>; 2],
     /// The ways in which the runs of each have failed so far, at their first violation.
     seen: [BTreeSet<Ended>; 2],
@@ -262,7 +262,7 @@ impl Regress<'_> {
     fn start_builds(&self) -> Result<Builds<'_>, Error> {
         let mut builds = Builds {
             system: self.system,
-            judges: [Judge::of(self.before, self.limits)?, Judge::of_this_program(self.limits)?],
+            judges: [ReplayWorker::of(self.before, self.limits)?, ReplayWorker::of_this_program(self.limits)?],
             bugs: &self.bugs,
             seen: Default::default(),
             has_regression: false,

@@ -12,7 +12,7 @@ use crate::base::error::Error;
 use crate::cases::cause::Cause;
 use crate::cases::seeds;
 use crate::execute::past_known::{brief, checking_only};
-use crate::process::judge::Ended;
+use crate::process::replay_worker::Ended;
 use crate::stored::kmb::Failure;
 
 /// The earlier build runs at most so many of the cases that show the cause in this build.

@@ -10,7 +10,7 @@ use super::signs::{BATCH, BATCHES_MAX, Signs, wrong_at};
 use super::{Basis, Builds, Difference, Kind, Rates, Regress, Side, TRIES};
 use crate::base::error::Error;
 use crate::cases::seeds;
-use crate::process::judge::{Answer, Judged, PLAIN};
+use crate::process::replay_worker::{Answer, Judged, PLAIN};
 use crate::stored::kmb::Origin;
 
 /// A case in which this build commits far less than the earlier build.

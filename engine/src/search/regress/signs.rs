@@ -3,7 +3,7 @@
 use sim::invariants::is_absence;
 use statrs::distribution::{Binomial, DiscreteCDF};
 
-use crate::process::judge::Judged;
+use crate::process::replay_worker::Judged;
 
 /// The chance that one test calls two builds different that are not. A comparison makes some tens of tests.
 const CHANCE_MAX: f64 = 1e-5;

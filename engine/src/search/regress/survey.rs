@@ -15,13 +15,13 @@ use crate::cases::{crash, seeds};
 use crate::execute::executor::Job;
 use crate::execute::past_known::{case_past, case_showing};
 use crate::execute::tally::Tally;
-use crate::process::judge::{Answer, COUNTED, Ended, Judged, PLAIN};
+use crate::process::replay_worker::{Answer, COUNTED, Ended, Judged, PLAIN};
 use crate::search::explore::Exploration;
 use crate::search::fuzzing::WITH_STEPS_MAX;
 use crate::search::mutator::Mutator;
 use crate::search::targets::Target;
 use crate::stored::kmb::{Failure, Origin};
-use crate::stored::known::{Entry, Known};
+use crate::stored::known::{Known, KnownBug};
 use crate::systems::Engine;
 
 /// The survey ends after so many deaths of this build other than crashes, since a run that hangs takes as long as a thousand others.
@@ -291,7 +291,7 @@ impl Survey {
 
     fn note_older(&mut self, before: &Judged) {
         if let Ended::Violated(cause) = &before.ended {
-            self.older.add(Entry::of(cause, ""));
+            self.older.add(KnownBug::of(cause, ""));
         }
     }
 

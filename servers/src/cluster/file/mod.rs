@@ -2,12 +2,12 @@
 
 mod admin;
 mod credentials;
+mod dry_runs;
 mod keys;
 mod layout;
 mod misplaced;
 pub(crate) mod observations;
 mod placeholders;
-mod rehearsed;
 mod resolved;
 mod roots;
 mod shell;
@@ -28,11 +28,11 @@ use sim::history::Clients;
 use sim::workloads::{self, Register};
 
 pub(crate) use admin::Admin;
+use dry_runs::DryRuns;
+pub(crate) use dry_runs::{DRY_RUNS, DryRun, Habits, SetupEnd, Work};
 pub(crate) use keys::Source;
 use keys::{Keys, Operation, Role};
 pub(crate) use placeholders::Place;
-use rehearsed::Rehearsals;
-pub(crate) use rehearsed::{DRY_RUNS, Habits, Rehearsal, SetupEnd, Work};
 use templates::Templates;
 pub(crate) use templates::{Prefix, TestCommand};
 pub(crate) use values::{Command, PowerLoss};
@@ -86,7 +86,7 @@ pub struct Cluster {
     pub(crate) roster: Roster,
     /// The programs that were checked, by their roots and their names.
     programs: Mutex<BTreeMap<(Option<String>, String), Program>>,
-    pub(crate) rehearsals: Rehearsals,
+    pub(crate) dry_runs: DryRuns,
     pub(crate) templates: Templates,
     pub(crate) secrets: Arc<Secrets>,
     used: Mutex<Used>,
@@ -126,7 +126,7 @@ impl Cluster {
             layout,
             roster,
             programs,
-            rehearsals: Rehearsals::default(),
+            dry_runs: DryRuns::default(),
             templates: Templates::default(),
             secrets,
             used: Mutex::default(),

@@ -123,7 +123,7 @@ pub(in crate::cluster) struct Checks {
 impl Checks {
     pub fn new(setting: Rc<Setting>, rules: Rules) -> Checks {
         let mut answers = [Answers::default(); REPLICAS_MAX];
-        for (role, depth) in setting.roles.iter().zip(setting.rehearsal.map(|it| it.depths).unwrap_or_default()) {
+        for (role, depth) in setting.roles.iter().zip(setting.dry_run.map(|it| it.depths).unwrap_or_default()) {
             answers[*role].in_run = answers[*role].in_run.max(depth);
         }
         let (machines, steps, driver, healed_at, counts_from, last_ending) = Default::default();
@@ -327,8 +327,8 @@ impl Checks {
         if self.has_check || self.rules.has_final {
             return false;
         }
-        let is_rehearsed = self.setting.rehearsal.is_some_and(|it| it.first_check.is_some());
-        is_rehearsed || moment.has_faults && self.setting.habits(moment, 0).is_none_or(|it| !it.checking.is_empty())
+        let has_dry_run = self.setting.dry_run.is_some_and(|it| it.first_check.is_some());
+        has_dry_run || moment.has_faults && self.setting.habits(moment, 0).is_none_or(|it| !it.checking.is_empty())
     }
 
     fn lack_of_node(&self, id: ReplicaId, moment: &Moment) -> Option<Lack> {

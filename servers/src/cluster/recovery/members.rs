@@ -83,7 +83,7 @@ pub(in crate::cluster) struct Members {
 impl Members {
     pub fn new(setting: Rc<Setting>, grace: Time, has_command: impl Fn(u8) -> bool) -> Members {
         let member = |id: usize| Member {
-            most_ports: setting.rehearsal.map_or(0, |it| it.ports[id]),
+            most_ports: setting.dry_run.map_or(0, |it| it.ports[id]),
             health: (id < setting.nodes.into() && has_command(id as u8)).then_some(Health::Unknown),
             ..Member::default()
         };

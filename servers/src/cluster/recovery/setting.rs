@@ -5,7 +5,7 @@ use sim::base::words::time;
 use sim::recovery::service::Moment;
 use sim::{ReplicaId, ReplicaSet, Time};
 
-use crate::cluster::file::{Habits, Rehearsal};
+use crate::cluster::file::{DryRun, Habits};
 
 /// A long dry run costs a set-up. So it is asked only for what is still missing after this time.
 const PATIENCE: Time = 5 * SECOND;
@@ -26,7 +26,7 @@ pub(in crate::cluster) struct Setting {
     /// The longest way of a request and its reply on a sound network.
     pub round_trip: Time,
     /// The dry run before all runs, if the cluster has one. It ends early, so it shows only what happens at least once.
-    pub rehearsal: Option<&'static Rehearsal>,
+    pub dry_run: Option<&'static DryRun>,
     pub long_dry_run: LongDryRun,
 }
 
@@ -66,7 +66,7 @@ impl Setting {
             recovery: 60 * SECOND,
             command_max: 10 * SECOND,
             round_trip: SECOND / 100,
-            rehearsal: None,
+            dry_run: None,
             long_dry_run: Box::new(move |_| habits),
         })
     }

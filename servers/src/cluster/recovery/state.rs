@@ -11,7 +11,7 @@ use super::members::Members;
 use super::setting::{LongDryRun, Setting};
 use super::test::{self, HANGS, Test};
 use crate::cluster::calls::Depths;
-use crate::cluster::file::{Cluster, Rehearsal};
+use crate::cluster::file::{Cluster, DryRun};
 
 /// What a run has to show after its faults.
 #[derive(Clone)]
@@ -41,14 +41,14 @@ pub(in crate::cluster) struct Shape {
     /// The scenario's time for a recovery.
     pub heal_max: Time,
     /// The dry run, if the phases follow the user's own checks.
-    pub rehearsal: Option<&'static Rehearsal>,
+    pub dry_run: Option<&'static DryRun>,
     /// How long an attempt of the test may take.
     pub test_duration_max: Option<Time>,
 }
 
 impl Recovery {
     pub fn new(cluster: &'static Cluster, shape: Shape, long_dry_run: LongDryRun) -> Recovery {
-        let (Shape { nodes, machines, speed, rehearsal, .. }, keys) = (shape, &cluster.keys);
+        let (Shape { nodes, machines, speed, dry_run, .. }, keys) = (shape, &cluster.keys);
         let own = cluster.recovery() / speed;
         let setting = Rc::new(Setting {
             nodes,
@@ -58,7 +58,7 @@ impl Recovery {
             recovery: if keys.recovery.is_some() { own } else { own.max(shape.heal_max) },
             command_max: cluster.command_max() / speed,
             round_trip: 2 * shape.delay_max,
-            rehearsal,
+            dry_run,
             long_dry_run,
         });
         let expected = keys.expected_errors.as_ref();
@@ -69,14 +69,14 @@ impl Recovery {
         };
         let of_test = test::Rules {
             can_repeat: expected.is_some(),
-            may_hang: rehearsal.is_some() && expected.is_some_and(|it| it.has(HANGS)),
+            may_hang: dry_run.is_some() && expected.is_some_and(|it| it.has(HANGS)),
             is_strict: keys.recovery.is_some(),
         };
         let has_command = |id| cluster.role(id, nodes).healthy.is_some();
         Recovery {
             members: Members::new(setting.clone(), cluster.grace(speed), has_command),
             checks: Checks::new(setting.clone(), of_checks),
-            relies_on_checks: rehearsal.is_some() && !keys.has_test(),
+            relies_on_checks: dry_run.is_some() && !keys.has_test(),
             test: shape.test_duration_max.map(|span| Test::new(setting.clone(), of_test, span)),
             final_check: keys.final_check.as_ref().map(|_| FinalCheck::new(setting.clone())),
             depths: Depths::default(),

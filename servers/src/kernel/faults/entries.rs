@@ -6,7 +6,7 @@
 
 use std::sync::Arc;
 
-use sim::observers::sites::{Deed, Site};
+use sim::observers::sites::{Site, SiteKind};
 use sim::plan::label::Label;
 
 use super::breakpoints::Breakpoints;
@@ -104,7 +104,7 @@ impl Machine {
                 *left > 0
             });
             let name = Label::of(&table.words(entry));
-            if self.sites.arrive(Site::new(name, Deed::Enter, true)) {
+            if self.sites.arrive(Site::new(name, SiteKind::Enter, true)) {
                 return Ok(Some(Event::Entered(entry)));
             }
         }

@@ -4,9 +4,9 @@ use std::ops::Range;
 
 use rustix::io::Errno;
 use sim::Time;
-use sim::observers::sites::Deed;
+use sim::observers::sites::SiteKind;
 
-use super::sites::{Object, Step};
+use super::sites::{NodeStep, Object};
 use crate::kernel::mem::mapping::WHOLE;
 use crate::kernel::{Answer, Id, Machine, Stop, Wait};
 use crate::model::files::{Inode, PAGE, Scope};
@@ -25,16 +25,18 @@ pub(crate) enum Exact {
 }
 
 impl Exact {
-    fn fits(self, &Step { deed, object, .. }: &Step, is_at_site: bool) -> bool {
+    fn fits(self, &NodeStep { site_kind, object, .. }: &NodeStep, is_at_site: bool) -> bool {
         match self {
-            Exact::NoSpace => matches!(deed, Deed::Write | Deed::Create),
-            Exact::IoError => matches!(deed, Deed::Write | Deed::Sync | Deed::Create | Deed::Change),
-            Exact::ShortWrite => deed == Deed::Write,
-            Exact::Reset => deed == Deed::Stream,
-            Exact::ReadError => deed == Deed::Read,
+            Exact::NoSpace => matches!(site_kind, SiteKind::Write | SiteKind::Create),
+            Exact::IoError => {
+                matches!(site_kind, SiteKind::Write | SiteKind::Sync | SiteKind::Create | SiteKind::Change)
+            }
+            Exact::ShortWrite => site_kind == SiteKind::Write,
+            Exact::Reset => site_kind == SiteKind::Stream,
+            Exact::ReadError => site_kind == SiteKind::Read,
             Exact::OpenError => matches!(object, Object::Opened { .. }),
             // Stored holds wait for the next site of another kind.
-            Exact::Hold(_) => is_at_site || !matches!(deed, Deed::Read | Deed::Lookup),
+            Exact::Hold(_) => is_at_site || !matches!(site_kind, SiteKind::Read | SiteKind::Lookup),
         }
     }
 }
@@ -103,14 +105,14 @@ impl Machine {
             }
             (Some(fault), Some(step)) => self.hit(fault, &step),
             (_, step) if begins && self.exact.is_read_only && self.is_server() => self.refuse_change(step),
-            (_, Some(Step { deed: Deed::Create, object: Object::Opened { .. } | Object::Other, .. })) => {
+            (_, Some(NodeStep { site_kind: SiteKind::Create, object: Object::Opened { .. } | Object::Other, .. })) => {
                 self.need_room()
             }
             _ => Ok(()),
         }
     }
 
-    fn hit(&mut self, fault: Exact, step: &Step) -> Answer<()> {
+    fn hit(&mut self, fault: Exact, step: &NodeStep) -> Answer<()> {
         match (fault, step.object) {
             (Exact::Reset, Object::Connection(end)) => {
                 self.exact.hits.push((format!("the connection is reset before {}", step.words), Hit::Harmless));
@@ -130,7 +132,7 @@ impl Machine {
                 self.fail(&step.words, Errno::NOSPC)
             }
             (Exact::OpenError, _) => self.fail(&step.words, Errno::MFILE),
-            (_, Object::File(inode)) if step.deed == Deed::Sync => {
+            (_, Object::File(inode)) if step.site_kind == SiteKind::Sync => {
                 self.take_stores(inode, WHOLE)?;
                 let scope = if self.thread().call.number == libc::SYS_fdatasync { Scope::Data } else { Scope::All };
                 self.files.end_sync(self.files.begin_sync(inode, scope), false);

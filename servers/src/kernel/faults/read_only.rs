@@ -1,10 +1,10 @@
 //! A fault: the disk is read-only for the servers, as ext4 is after it has failed to write its journal.
 
 use rustix::io::Errno;
-use sim::observers::sites::Deed;
+use sim::observers::sites::SiteKind;
 use syscalls::Sysno as S;
 
-use super::sites::{Object, Step};
+use super::sites::{NodeStep, Object};
 use crate::kernel::operands::{Address, Operands, PathAt};
 use crate::kernel::{Answer, Machine};
 use crate::model::files::Inode;
@@ -16,9 +16,9 @@ impl Machine {
     }
 
     /// Fails the call of the current thread if that would change the disk.
-    pub(super) fn refuse_change(&mut self, step: Option<Step>) -> Answer<()> {
-        let changes = |step: &Step| {
-            matches!(step.deed, Deed::Write | Deed::Sync | Deed::Create | Deed::Change)
+    pub(super) fn refuse_change(&mut self, step: Option<NodeStep>) -> Answer<()> {
+        let changes = |step: &NodeStep| {
+            matches!(step.site_kind, SiteKind::Write | SiteKind::Sync | SiteKind::Create | SiteKind::Change)
                 || matches!(step.object, Object::Opened { writes: true })
         };
         let words = step.filter(changes).map(|step| step.words).or_else(|| self.change_without_site());
@@ -35,7 +35,7 @@ impl Machine {
         let call = self.thread().call;
         let it = &mut Operands::new(call.arguments);
         let (at, must_exist) = match S::new(call.number as usize)? {
-            S::fchmod => return Some(self.on_open_file(it.get().ok()?, Deed::Change, "the change of")?.words),
+            S::fchmod => return Some(self.on_open_file(it.get().ok()?, SiteKind::Change, "the change of")?.words),
             S::truncate | S::chmod => (it.path(), true),
             S::fchmodat | S::utimensat => (it.get(), true),
             S::mknod => (it.path(), false),

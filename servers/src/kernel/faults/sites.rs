@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use std::net::SocketAddrV4;
 use std::ops::Range;
 
-use sim::observers::sites::{Deed, Site};
+use sim::observers::sites::{Site, SiteKind};
 use sim::plan::label::Label;
 use syscalls::Sysno as S;
 
@@ -30,8 +30,8 @@ const STEPS_OF_A_LINE: u8 = 3;
 
 /// A call of a server that is a site.
 #[derive(Clone, Debug)]
-pub(in crate::kernel) struct Step {
-    pub deed: Deed,
+pub(in crate::kernel) struct NodeStep {
+    pub site_kind: SiteKind,
     /// Such as "the write to `log`".
     pub words: String,
     pub object: Object,
@@ -115,7 +115,7 @@ impl Machine {
         if let Some((own, general)) = self.sites.random_file.take().filter(|_| !self.is_awaited(&step.words)) {
             step.words = step.words.replace(&own, &general);
         }
-        let stops = self.visit(step.deed, true, &step.words);
+        let stops = self.visit(step.site_kind, true, &step.words);
         self.thread().step = Some(step);
         stops
     }
@@ -140,8 +140,9 @@ impl Machine {
     /// The call of the current thread has this result. Returns whether the machine stops before the thread learns of it.
     pub(in crate::kernel) fn stops_after_call(&mut self, result: i64) -> bool {
         let Some(step) = self.thread().step.take().filter(|_| result >= 0) else { return false };
-        self.note_success(step.deed);
-        !matches!(step.deed, Deed::Open | Deed::Read | Deed::Lookup) && self.visit(step.deed, false, &step.words)
+        self.note_success(step.site_kind);
+        !matches!(step.site_kind, SiteKind::Open | SiteKind::Read | SiteKind::Lookup)
+            && self.visit(step.site_kind, false, &step.words)
     }
 
     /// The current thread has printed a line.
@@ -149,19 +150,19 @@ impl Machine {
         // A stated property is no step of the server.
         let is_log = !(stream == 1 && self.sites.speaks_maelstrom || line.starts_with("vopr "));
         if let Some(cue) = cue_in(line).filter(|cue| !cue.is_empty()) {
-            self.visit(Deed::Line, false, &format!("the cue `{cue}`"));
+            self.visit(SiteKind::Line, false, &format!("the cue `{cue}`"));
         } else if is_log
             && self.is_server()
             && let Some(words) = site_names::of_line(line)
         {
-            self.visit(Deed::Line, false, &words);
+            self.visit(SiteKind::Line, false, &words);
         }
     }
 
-    fn visit(&mut self, deed: Deed, is_before: bool, words: &str) -> bool {
+    fn visit(&mut self, site_kind: SiteKind, is_before: bool, words: &str) -> bool {
         let name = format!("{} {words}", if is_before { "before" } else { "after" });
-        let (mut site, last) = (Site::new(Label::of(&name), deed, is_before), &mut self.thread().line);
-        if deed == Deed::Line {
+        let (mut site, last) = (Site::new(Label::of(&name), site_kind, is_before), &mut self.thread().line);
+        if site_kind == SiteKind::Line {
             *last = Some(Line { site: site.name, words: words.into(), steps: STEPS_OF_A_LINE });
         } else if let Some(line) = last.as_mut().filter(|line| line.steps > 0) {
             site.line = Some(line.site);
@@ -179,7 +180,7 @@ impl Machine {
         (self.pace.is_midway, self.sites.stopped) = (true, Some(self.current));
     }
 
-    fn step_of_call(&mut self) -> Option<Step> {
+    fn step_of_call(&mut self) -> Option<NodeStep> {
         let call = self.thread().call;
         let (name, it) = (S::new(call.number as usize)?, &mut Operands::new(call.arguments));
         let fd = call.arguments[0] as Fd;
@@ -194,10 +195,10 @@ impl Machine {
             }
             S::sendmsg | S::sendmmsg | S::sendfile => self.output(fd, &Transfer::default()),
             S::read | S::pread64 | S::readv | S::preadv | S::preadv2 => self.reading(fd),
-            S::getdents64 => self.on_open_file(fd, Deed::Read, "the listing of"),
-            S::fsync | S::fdatasync => self.on_open_file(fd, Deed::Sync, "the sync of"),
-            S::fallocate => self.on_open_file(fd, Deed::Create, "the allocation of"),
-            S::ftruncate => self.on_open_file(fd, Deed::Change, "the truncation of"),
+            S::getdents64 => self.on_open_file(fd, SiteKind::Read, "the listing of"),
+            S::fsync | S::fdatasync => self.on_open_file(fd, SiteKind::Sync, "the sync of"),
+            S::fallocate => self.on_open_file(fd, SiteKind::Create, "the allocation of"),
+            S::ftruncate => self.on_open_file(fd, SiteKind::Change, "the truncation of"),
             S::open => self.opening(it.path().ok()?, it.get().ok()?),
             S::openat => self.opening(it.get().ok()?, it.get().ok()?),
             S::openat2 => self.opening(it.get().ok()?, self.memory().integer(it.get().ok()?).ok()? as i32),
@@ -235,17 +236,21 @@ impl Machine {
     }
 
     /// A read at the end of a file does not ask the disk.
-    fn reading(&mut self, fd: Fd) -> Option<Step> {
+    fn reading(&mut self, fd: Fd) -> Option<NodeStep> {
         let Kind::File(inode) = self.open_of(fd).ok()?.kind else { return None };
         self.range_of_call(inode).filter(|range| range.start < range.end.min(self.files.content(inode).len()))?;
-        self.on_open_file(fd, Deed::Read, "the read of")
+        self.on_open_file(fd, SiteKind::Read, "the read of")
     }
 
-    pub(super) fn on_open_file(&mut self, fd: Fd, deed: Deed, words: &str) -> Option<Step> {
+    pub(super) fn on_open_file(&mut self, fd: Fd, site_kind: SiteKind, words: &str) -> Option<NodeStep> {
         let (Kind::File(inode) | Kind::Directory { inode: Some(inode), .. }) = self.open_of(fd).ok()?.kind else {
             return None;
         };
-        Some(Step { deed, words: format!("{words} {}", self.kind_of_inode(inode)?), object: Object::File(inode) })
+        Some(NodeStep {
+            site_kind,
+            words: format!("{words} {}", self.kind_of_inode(inode)?),
+            object: Object::File(inode),
+        })
     }
 
     pub(super) fn kind_of_inode(&mut self, inode: Inode) -> Option<String> {
@@ -273,33 +278,41 @@ impl Machine {
         Some((self.name_file(&place.path()?)?, exists))
     }
 
-    fn on_existing(&mut self, at: PathAt, words: &str) -> Option<Step> {
+    fn on_existing(&mut self, at: PathAt, words: &str) -> Option<NodeStep> {
         let (file, _) = self.file_at(at, true).filter(|(_, exists)| *exists)?;
-        Some(Step { deed: Deed::Change, words: format!("{words} {file}"), object: Object::Other })
+        Some(NodeStep { site_kind: SiteKind::Change, words: format!("{words} {file}"), object: Object::Other })
     }
 
-    fn new_folder(&mut self, at: PathAt) -> Option<Step> {
-        let step = self.opening(at, libc::O_CREAT).filter(|step| step.deed == Deed::Create)?;
-        Some(Step { object: Object::Other, ..step })
+    fn new_folder(&mut self, at: PathAt) -> Option<NodeStep> {
+        let step = self.opening(at, libc::O_CREAT).filter(|step| step.site_kind == SiteKind::Create)?;
+        Some(NodeStep { object: Object::Other, ..step })
     }
 
-    fn opening(&mut self, at: PathAt, flags: i32) -> Option<Step> {
+    fn opening(&mut self, at: PathAt, flags: i32) -> Option<NodeStep> {
         let path = self.absolute(at.directory, at.address).ok()?;
         if self.is_lookup(&path, flags) {
-            return Some(Step { deed: Deed::Lookup, words: "the lookup of a name".into(), object: Object::Other });
+            return Some(NodeStep {
+                site_kind: SiteKind::Lookup,
+                words: "the lookup of a name".into(),
+                object: Object::Other,
+            });
         }
-        let (deed, words) = match self.file_of(&path, flags & (libc::O_CREAT | libc::O_TRUNC) != 0)? {
-            (file, false) if flags & libc::O_CREAT != 0 => (Deed::Create, format!("the creation of {file}")),
-            (file, true) if flags & libc::O_TRUNC != 0 => (Deed::Change, format!("the truncation of {file}")),
-            (file, true) => (Deed::Open, format!("the opening of {file}")),
+        let (site_kind, words) = match self.file_of(&path, flags & (libc::O_CREAT | libc::O_TRUNC) != 0)? {
+            (file, false) if flags & libc::O_CREAT != 0 => (SiteKind::Create, format!("the creation of {file}")),
+            (file, true) if flags & libc::O_TRUNC != 0 => (SiteKind::Change, format!("the truncation of {file}")),
+            (file, true) => (SiteKind::Open, format!("the opening of {file}")),
             _ => return None,
         };
-        Some(Step { deed, words, object: Object::Opened { writes: flags & libc::O_ACCMODE != libc::O_RDONLY } })
+        Some(NodeStep {
+            site_kind,
+            words,
+            object: Object::Opened { writes: flags & libc::O_ACCMODE != libc::O_RDONLY },
+        })
     }
 
-    fn output(&mut self, fd: Fd, transfer: &Transfer) -> Option<Step> {
+    fn output(&mut self, fd: Fd, transfer: &Transfer) -> Option<NodeStep> {
         let (end, port) = match &self.open_of(fd).ok()?.kind {
-            Kind::File(_) => return self.on_open_file(fd, Deed::Write, "the write to"),
+            Kind::File(_) => return self.on_open_file(fd, SiteKind::Write, "the write to"),
             Kind::Socket(socket) => (socket.end, socket.port),
             Kind::Output(1) => {
                 let (kind, is_to_node) = self
@@ -307,8 +320,8 @@ impl Machine {
                     .speaks_maelstrom
                     .then(|| self.peek(transfer, PEEKED))
                     .and_then(|it| site_names::of_maelstrom(&it))?;
-                let deed = if is_to_node { Deed::Message } else { Deed::Local };
-                return Some(Step { deed, words: format!("the send of `{kind}`"), object: Object::Other });
+                let site_kind = if is_to_node { SiteKind::Message } else { SiteKind::Local };
+                return Some(NodeStep { site_kind, words: format!("the send of `{kind}`"), object: Object::Other });
             }
             _ => return None,
         };
@@ -316,7 +329,11 @@ impl Machine {
         let Some(end) = end else {
             let port = port.map(|(_, port, _)| port).filter(|port| !EPHEMERAL.contains(port));
             let from = port.map_or("in a datagram".into(), |port| format!("from UDP port {port}"));
-            return Some(Step { deed: Deed::Message, words: format!("{send} {from}"), object: Object::Other });
+            return Some(NodeStep {
+                site_kind: SiteKind::Message,
+                words: format!("{send} {from}"),
+                object: Object::Other,
+            });
         };
         let connection = self.network.connection(end);
         let of = |address: SocketAddrV4| match address.port() {
@@ -324,12 +341,12 @@ impl Machine {
             port => format!("port {port}"),
         };
         let link = if end.1 { format!("to {}", of(connection.peer)) } else { format!("from {}", of(connection.local)) };
-        let (deed, place) = if self.network.is_own(*connection.peer.ip()) {
-            (Deed::Local, " within the machine")
+        let (site_kind, place) = if self.network.is_own(*connection.peer.ip()) {
+            (SiteKind::Local, " within the machine")
         } else {
-            (Deed::Stream, "")
+            (SiteKind::Stream, "")
         };
-        Some(Step { deed, words: format!("{send} {link}{place}"), object: Object::Connection(end) })
+        Some(NodeStep { site_kind, words: format!("{send} {link}{place}"), object: Object::Connection(end) })
     }
 
     /// The first bytes of a write.

@@ -3,7 +3,7 @@
 
 use std::ops::Range;
 
-use sim::observers::sites::Deed;
+use sim::observers::sites::SiteKind;
 
 use crate::kernel::Machine;
 use crate::model::files::Inode;
@@ -22,8 +22,10 @@ impl Machine {
     }
 
     /// A call of a server has succeeded.
-    pub(super) fn note_success(&mut self, deed: Deed) {
-        if self.files.has_failed_commit && matches!(deed, Deed::Write | Deed::Sync | Deed::Create | Deed::Change) {
+    pub(super) fn note_success(&mut self, site_kind: SiteKind) {
+        if self.files.has_failed_commit
+            && matches!(site_kind, SiteKind::Write | SiteKind::Sync | SiteKind::Create | SiteKind::Change)
+        {
             self.exact.unlike_ext4 = Some(COMMIT);
         }
     }

@@ -35,7 +35,7 @@ pub(in crate::kernel) enum Place {
 }
 
 /// What a step along a path finds.
-enum Step {
+enum PathStep {
     Directory { is_searchable: bool },
     Link(Vec<u8>),
     File,
@@ -180,40 +180,40 @@ impl Machine {
             }
             let has_more = rest.iter().any(|name| !name.is_empty());
             match self.step_to(&names) {
-                Step::Link(_) if links == LINKS_MAX || rules & libc::RESOLVE_NO_SYMLINKS != 0 => {
+                PathStep::Link(_) if links == LINKS_MAX || rules & libc::RESOLVE_NO_SYMLINKS != 0 => {
                     return Err(Errno::LOOP.into());
                 }
-                Step::Link(target) if floor.is_some() && target.starts_with(b"/") => return Err(Errno::XDEV.into()),
-                Step::Link(target) => {
+                PathStep::Link(target) if floor.is_some() && target.starts_with(b"/") => return Err(Errno::XDEV.into()),
+                PathStep::Link(target) => {
                     names.truncate(if target.starts_with(b"/") { 0 } else { names.len() - 1 });
                     (rest, links) = (split(&target).into_iter().chain(rest).collect(), links + 1);
                 }
-                Step::Directory { is_searchable: false } if has_more => return Err(Errno::ACCESS.into()),
-                Step::Nothing if has_more => return Err(Errno::NOENT.into()),
-                Step::File if !rest.is_empty() => return Err(Errno::NOTDIR.into()),
+                PathStep::Directory { is_searchable: false } if has_more => return Err(Errno::ACCESS.into()),
+                PathStep::Nothing if has_more => return Err(Errno::NOENT.into()),
+                PathStep::File if !rest.is_empty() => return Err(Errno::NOTDIR.into()),
                 _ => {}
             }
         }
         Ok((names, has_slash))
     }
 
-    fn step_to(&self, names: &[Vec<u8>]) -> Step {
+    fn step_to(&self, names: &[Vec<u8>]) -> PathStep {
         let step = |mode: u32, owner, target: &[u8]| match mode & libc::S_IFMT {
-            S_IFLNK => Step::Link(target.into()),
-            S_IFDIR => Step::Directory { is_searchable: self.allows(mode, owner, S_IXUSR) },
-            _ => Step::File,
+            S_IFLNK => PathStep::Link(target.into()),
+            S_IFDIR => PathStep::Directory { is_searchable: self.allows(mode, owner, S_IXUSR) },
+            _ => PathStep::File,
         };
         match &names[0][..] {
             b"proc" | b"sys" | b"dev" if !matches!(slices(names)[..], [b"dev", b"shm", ..]) => {
                 match self.made_up(&slices(names)) {
-                    Some(Entry::Directory(_)) => Step::Directory { is_searchable: true },
-                    Some(Entry::Link(target)) => Step::Link(target),
-                    Some(_) => Step::File,
-                    None => Step::Nothing,
+                    Some(Entry::Directory(_)) => PathStep::Directory { is_searchable: true },
+                    Some(Entry::Link(target)) => PathStep::Link(target),
+                    Some(_) => PathStep::File,
+                    None => PathStep::Nothing,
                 }
             }
-            b"usr" if names.len() == 3 && self.file_of_steps(&slices(names)).is_some() => Step::File,
-            b"etc" if !matches!(self.special(&slices(names)), Ok(None)) => Step::File,
+            b"usr" if names.len() == 3 && self.file_of_steps(&slices(names)).is_some() => PathStep::File,
+            b"etc" if !matches!(self.special(&slices(names)), Ok(None)) => PathStep::File,
             _ => match self.files.in_root(names) {
                 Some(origin) => self.root.metadata(&origin).map(|it| step(it.mode, it.owner, &it.target)),
                 None => self
@@ -222,7 +222,7 @@ impl Machine {
                     .map(|it| self.files.attributes(it))
                     .map(|it| step(it.mode, it.owner, &it.target)),
             }
-            .unwrap_or(Step::Nothing),
+            .unwrap_or(PathStep::Nothing),
         }
     }
 

@@ -67,7 +67,7 @@ pub struct Sync {
 }
 
 #[derive(Clone, Debug)]
-pub(super) struct Entry {
+pub(super) struct JournalEntry {
     pub number: u64,
     pub operation: Operation,
 }
@@ -163,7 +163,8 @@ impl Files {
             self.committed_by_ext4 = self.committed_by_ext4.max(commits);
             self.last_commit = self.last_commit.max(last);
             let directory = inode.filter(|_| self.file_system == FileSystem::Posix);
-            let is_inside = |entry: &Entry, directory| entry.operation.edits().iter().any(|(it, _)| it.0 == directory);
+            let is_inside =
+                |entry: &JournalEntry, directory| entry.operation.edits().iter().any(|(it, _)| it.0 == directory);
             self.commit(|entry| entry.number <= commits && directory.is_none_or(|it| is_inside(entry, it)));
         }
     }
@@ -230,7 +231,7 @@ impl Files {
     }
 
     /// Makes these entries durable, and the earlier changes of the same names.
-    pub(super) fn commit(&mut self, is_chosen: impl Fn(&Entry) -> bool) {
+    pub(super) fn commit(&mut self, is_chosen: impl Fn(&JournalEntry) -> bool) {
         let (mut names, mut numbers) = (BTreeSet::new(), BTreeSet::new());
         for entry in self.journal.iter().rev() {
             let edits = entry.operation.edits();
@@ -240,7 +241,7 @@ impl Files {
             }
         }
         let committed: Vec<_> = self.journal.extract_if(.., |entry| numbers.contains(&entry.number)).collect();
-        for Entry { number, operation } in committed {
+        for JournalEntry { number, operation } in committed {
             operation.apply(&mut self.durable_names);
             match (operation, self.file_system) {
                 (Operation::Rename { inode, replaces: true, .. }, FileSystem::Ext4) => {

@@ -25,8 +25,8 @@ use sim::base::time::{MILLISECOND, SECOND};
 
 pub(crate) use content::Content;
 use damage::Records;
-use journal::{Entry, Operation};
 pub use journal::{FileSystem, Sync};
+use journal::{JournalEntry, Operation};
 pub(crate) use journal::{Scope, WRITEBACK};
 pub use power::Losses;
 pub(crate) use tree::Tree;
@@ -109,7 +109,7 @@ pub struct Files {
     names: Names,
     durable_names: Names,
     /// The changes of names and lengths that are not durable, oldest first.
-    journal: Vec<Entry>,
+    journal: Vec<JournalEntry>,
     records: Records,
     /// Numbers the changes. A node has the number of its creation.
     count: u64,
@@ -324,7 +324,7 @@ impl Files {
         }
         operation.apply(&mut self.names);
         if operation.edits().iter().any(|(name, _)| !self.attributes(name.0).is_in_memory) {
-            self.journal.push(Entry { number: self.count, operation });
+            self.journal.push(JournalEntry { number: self.count, operation });
         }
     }
 
@@ -352,7 +352,7 @@ impl Files {
         if is_new {
             self.change(inode, Change::Resize(length));
             if !self.attributes(inode).is_in_memory {
-                self.journal.push(Entry { number: self.count, operation: Operation::Resize(inode) });
+                self.journal.push(JournalEntry { number: self.count, operation: Operation::Resize(inode) });
             }
         } else {
             self.touch(inode).modified = self.now();

@@ -182,7 +182,7 @@ impl Invariant for ClockOffsetDetection {
                 format!("it received answers of fewer in {}", time(self.window)),
             ),
             Observation::ClockSynchronized { offset, .. } => {
-                let off = self.owed(context)?.error.saturating_add(offset);
+                let off = self.guaranteed(context)?.error.saturating_add(offset);
                 if !self.runs_well(context) || off.abs() <= 4 * self.tolerance {
                     return None;
                 }
@@ -198,7 +198,7 @@ impl Invariant for ClockOffsetDetection {
                 )
             }
             Observation::TimestampAssigned { op, timestamp, previous } => {
-                let own = self.owed(context)?;
+                let own = self.guaranteed(context)?;
                 if self.was_wrong(own, now) {
                     return context.violation(
                         NAME,
@@ -252,7 +252,7 @@ fn off_by(nanoseconds: i64) -> String {
 
 impl ClockOffsetDetection {
     /// The state of the replica's own clock, if enough clocks were good during the window for the rules to be owed.
-    fn owed(&mut self, context: &Context<'_>) -> Option<Line> {
+    fn guaranteed(&mut self, context: &Context<'_>) -> Option<Line> {
         let now = context.seen.at;
         let mut good = 0;
         for (id, _) in context.cluster_view.correct_replicas() {
@@ -270,7 +270,8 @@ impl ClockOffsetDetection {
         let synchronized = !self.synchronized.and(id).is_empty();
         let lost = context.seen.what == Observation::ClockLost;
         self.synchronized = if lost { self.synchronized.without(id) } else { ReplicaSet(self.synchronized.0 | id.0) };
-        synchronized && self.owed(context).is_some_and(|own| self.was_wrong(own, now) && !self.since(own.resumed, now))
+        synchronized
+            && self.guaranteed(context).is_some_and(|own| self.was_wrong(own, now) && !self.since(own.resumed, now))
     }
 
     /// Whether a clock was wrong during the whole window, and could notice that time passes.
@@ -283,8 +284,8 @@ impl ClockOffsetDetection {
         let (now, at) = (context.seen.at, context.id.index());
         self.lines[at].follow(now, self.tolerance);
         let answered = self.answered[at].iter().filter(|last| self.since(**last, now)).count();
-        let owed = self.answers && self.quorum != usize::MAX && !self.since(self.lines[at].slow, now);
-        owed && answered + 1 < self.quorum
+        let guaranteed = self.answers && self.quorum != usize::MAX && !self.since(self.lines[at].slow, now);
+        guaranteed && answered + 1 < self.quorum
     }
 
     /// Whether `last` is within the window that ends `now`.
@@ -295,7 +296,7 @@ impl ClockOffsetDetection {
     /// Whether nothing has impaired a replica, a link or a clock during the window.
     fn all_is_well(&mut self, context: &Context<'_>) -> bool {
         let (now, view) = (context.seen.at, context.cluster_view);
-        if !self.reliable || now < self.window || self.since(self.changed, now) || self.owed(context).is_none() {
+        if !self.reliable || now < self.window || self.since(self.changed, now) || self.guaranteed(context).is_none() {
             return false;
         }
         let well = |(id, state): (ReplicaId, &ReplicaView)| {
@@ -413,7 +414,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_is_owed_while_too_few_clocks_are_good() {
+    fn nothing_is_guaranteed_while_too_few_clocks_are_good() {
         let mut clocks = Clocks::new();
         clocks.set(100, 1, 11, RATE_TRUE);
         assert_eq!(clocks.assign(200, 50, 0), Some("a timestamp is false"));

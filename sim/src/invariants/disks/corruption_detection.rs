@@ -411,7 +411,7 @@ mod tests {
 
     #[test]
     fn a_replica_with_frozen_clocks_need_not_have_repeated_a_failed_write() {
-        let owes_repair = |happened: &[O]| {
+        let guarantees_repair = |happened: &[O]| {
             let mut script = Script::new();
             for what in happened {
                 script.ok(1, *what);
@@ -419,8 +419,8 @@ mod tests {
             script.checkers.knows_its_disk(crate::ReplicaId(1), crate::base::time::SECOND)
         };
         let frozen = O::Injected { fault: crate::protocol::observation::Fault::ClockFreeze };
-        assert!(owes_repair(&[O::DiskFailed]) && owes_repair(&[frozen]));
-        assert!(!owes_repair(&[frozen, O::DiskFailed]));
+        assert!(guarantees_repair(&[O::DiskFailed]) && guarantees_repair(&[frozen]));
+        assert!(!guarantees_repair(&[frozen, O::DiskFailed]));
     }
 
     #[test]

@@ -123,10 +123,12 @@ impl Invariant for ScrubCompleteness {
                 tours.zone(0).covered = tours.zone(0).covered.max(promised);
                 // A checkpoint since then takes the place of some entries and headers.
                 let replaced = context.me.checkpoint.saturating_sub(tours.checkpoint_then) as u32;
-                let owed = |(number, zone): &(usize, &Zone)| {
+                let guaranteed = |(number, zone): &(usize, &Zone)| {
                     zone.covered - if *number < 2 { replaced.min(zone.covered) } else { 0 }
                 };
-                if let Some((number, zone)) = tours.zones.iter().enumerate().find(|zone| zone.1.count < owed(zone)) {
+                if let Some((number, zone)) =
+                    tours.zones.iter().enumerate().find(|zone| zone.1.count < guaranteed(zone))
+                {
                     return context.violation(
                         NAME,
                         "a tour has left records out",

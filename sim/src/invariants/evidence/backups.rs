@@ -34,8 +34,8 @@ pub(super) struct Backups {
 impl Backups {
     pub fn new(config: &Config) -> Self {
         let bound = config.cluster.view_change_timeout;
-        let owed = config.network.loss == 0 && 8 * config.sync_max() <= bound;
-        Backups { bound: owed.then_some(bound), goals: [None; REPLICAS_MAX], installed: [0; REPLICAS_MAX] }
+        let guaranteed = config.network.loss == 0 && 8 * config.sync_max() <= bound;
+        Backups { bound: guaranteed.then_some(bound), goals: [None; REPLICAS_MAX], installed: [0; REPLICAS_MAX] }
     }
 
     pub fn observe(&mut self, context: &Context<'_>) -> Option<Box<Violation>> {

@@ -34,8 +34,8 @@ pub(super) struct Candidates {
 impl Candidates {
     pub fn new(config: &Config, profile: &Profile) -> Self {
         let bound = config.cluster.view_change_timeout / 2;
-        let owed = profile.family() == Some(Family::Raft) && 8 * config.sync_max() <= bound;
-        let judged = ReplicaSet::first(if owed { config.cluster.replicas } else { 0 });
+        let guaranteed = profile.family() == Some(Family::Raft) && 8 * config.sync_max() <= bound;
+        let judged = ReplicaSet::first(if guaranteed { config.cluster.replicas } else { 0 });
         Candidates { bound, judged, changed: [0; REPLICAS_MAX], requests: [None; REPLICAS_MAX] }
     }
 

@@ -25,7 +25,7 @@ type Heard = Option<(Time, Time)>;
 
 #[derive(Clone, Debug)]
 pub(super) struct Leaders {
-    owed: bool,
+    guaranteed: bool,
     is_fixed: bool,
     has_leases: bool,
     /// The replicas with a new disk. What reaches them may be meant for the node that they were.
@@ -50,7 +50,7 @@ impl Leaders {
         let gap_max = cluster.view_change_timeout / 4;
         Leaders {
             // A replica that is busy with its disk reads messages long after they have arrived.
-            owed: config.clock.drift_max <= 10_000 && 8 * config.sync_max() <= gap_max,
+            guaranteed: config.clock.drift_max <= 10_000 && 8 * config.sync_max() <= gap_max,
             is_fixed: !cluster.reconfigures(),
             has_leases: profile.has(Feature::LoyalVoters) || profile.has(Feature::Leases) && cluster.check_quorum == 1,
             replaced: ReplicaSet::default(),
@@ -88,7 +88,7 @@ impl Leaders {
     pub fn observe(&mut self, context: &Context<'_>) -> Option<Box<Violation>> {
         let me = context.id.index();
         match context.seen.what {
-            Observation::Injected { fault: Fault::Transfer } => self.owed = false,
+            Observation::Injected { fault: Fault::Transfer } => self.guaranteed = false,
             Observation::DiskReplaced => {
                 self.is_fixed = false;
                 self.replaced.insert(context.id);
@@ -113,7 +113,7 @@ impl Leaders {
     }
 
     fn steady(&self, heard: Heard, now: Time) -> Heard {
-        heard.filter(|(since, last)| self.owed && now - last <= self.gap_max && now - since >= 2 * self.gap_max)
+        heard.filter(|(since, last)| self.guaranteed && now - last <= self.gap_max && now - since >= 2 * self.gap_max)
     }
 
     fn leaves(&mut self, context: &Context<'_>, view: u64) -> Option<Box<Violation>> {

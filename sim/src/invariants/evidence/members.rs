@@ -44,9 +44,9 @@ impl Members {
     pub fn new(config: &Config) -> Self {
         // Libraries raise an election timeout that is too close to their heartbeats.
         let timeout = config.cluster.view_change_timeout.max(4 * config.cluster.heartbeat);
-        let is_owed = config.clock.drift_max <= 10_000 && 8 * config.sync_max() <= timeout;
+        let is_guaranteed = config.clock.drift_max <= 10_000 && 8 * config.sync_max() <= timeout;
         Members {
-            timeout: is_owed.then_some(timeout),
+            timeout: is_guaranteed.then_some(timeout),
             outside: [None; REPLICAS_MAX],
             receiving: ReplicaSet::default(),
             idle: [None; REPLICAS_MAX],

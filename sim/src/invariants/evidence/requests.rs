@@ -41,8 +41,8 @@ impl Requests {
         let bound = config.cluster.view_change_timeout;
         let promised = profile.has(Feature::Forwarding) && profile.has(Feature::MessageKinds);
         // A backup that answers reads asks for them by another message.
-        let owed = promised && config.cluster.reads_past_log != 3 && 8 * config.sync_max() <= bound;
-        Requests { bound: owed.then_some(bound), silences: [None; REPLICAS_MAX] }
+        let guaranteed = promised && config.cluster.reads_past_log != 3 && 8 * config.sync_max() <= bound;
+        Requests { bound: guaranteed.then_some(bound), silences: [None; REPLICAS_MAX] }
     }
 
     /// A request that is not executed yet reaches a replica.

@@ -28,9 +28,9 @@ pub(super) struct Snapshots {
 impl Snapshots {
     pub fn new(config: &Config) -> Self {
         let cluster = &config.cluster;
-        let owed = 8 * config.sync_max() <= cluster.view_change_timeout;
+        let guaranteed = 8 * config.sync_max() <= cluster.view_change_timeout;
         Snapshots {
-            interval: if owed { cluster.checkpoint_interval.into() } else { 0 },
+            interval: if guaranteed { cluster.checkpoint_interval.into() } else { 0 },
             bound: 4 * cluster.view_change_timeout,
             overdue: [None; REPLICAS_MAX],
             busy_until: [None; REPLICAS_MAX],

@@ -17,7 +17,7 @@ use crate::protocol::profile::{Feature, Profile};
 enum State {
     Calm,
     Asked { successor: ReplicaId, view: u64, at: Time },
-    NotOwed,
+    NotGuaranteed,
 }
 
 #[derive(Clone, Debug)]
@@ -31,8 +31,9 @@ impl Transfers {
         let (network, timeout) = (&config.network, config.cluster.view_change_timeout);
         let is_prompt = 8 * config.sync_max().max(network.delay_max) <= timeout && network.bandwidth == 0;
         let is_reliable = network.loss == 0 && network.reordering == 0;
-        let owed = profile.has(Feature::SureTransfers) && is_prompt && is_reliable && !config.cluster.reconfigures();
-        Transfers { bound: 2 * timeout, state: if owed { State::Calm } else { State::NotOwed } }
+        let guaranteed =
+            profile.has(Feature::SureTransfers) && is_prompt && is_reliable && !config.cluster.reconfigures();
+        Transfers { bound: 2 * timeout, state: if guaranteed { State::Calm } else { State::NotGuaranteed } }
     }
 
     pub fn observe(&mut self, context: &Context<'_>) -> Option<Box<Violation>> {
@@ -43,12 +44,13 @@ impl Transfers {
                 let primary = cluster_view.primary.map(|primary| &cluster_view.replicas[primary.index()]);
                 let follows = primary.is_some_and(|primary| primary.view == view && primary.op() == me.op());
                 let is_ready = follows && me.view == view && !me.primary && me.op() > 0;
-                self.state = if is_ready { State::Asked { successor: id, view, at: seen.at } } else { State::NotOwed };
+                self.state =
+                    if is_ready { State::Asked { successor: id, view, at: seen.at } } else { State::NotGuaranteed };
             }
             (_, Observation::Injected { .. } | Observation::Conditions { .. } | Observation::Paused) => {
-                self.state = State::NotOwed;
+                self.state = State::NotGuaranteed;
             }
-            (State::Asked { .. }, Observation::ViewChangeStarted { .. }) => self.state = State::NotOwed,
+            (State::Asked { .. }, Observation::ViewChangeStarted { .. }) => self.state = State::NotGuaranteed,
             (State::Asked { successor, view, at }, Observation::Committed { .. }) if seen.at - at > self.bound => {
                 return context.violation_with(
                     successor,

@@ -54,7 +54,7 @@ const INTERESTS: u128 = kinds::VIEW_CHANGE_STARTED
 
 #[derive(Clone, Debug, Default)]
 pub(in crate::invariants) struct NeedlessViewChange {
-    owed: bool,
+    guaranteed: bool,
     all: ReplicaSet,
     quorum: usize,
     /// How long a request for a view change counts.
@@ -102,9 +102,9 @@ impl Invariant for NeedlessViewChange {
         let patient = |timeout: Time| timeout == 0 || timeout >= late + 2 * config.sync_max();
         let reliable = network.loss == 0 && network.duplication == 0 && network.reordering == 0;
         let timeouts = [cluster.view_change_timeout, cluster.abdicate_timeout, cluster.commit_stall_timeout];
-        let owed = liars.is_empty() && !cluster.reconfigures() && reliable && config.clock.drift_max <= 10_000;
+        let guaranteed = liars.is_empty() && !cluster.reconfigures() && reliable && config.clock.drift_max <= 10_000;
         *self = NeedlessViewChange {
-            owed: owed && timeouts.into_iter().all(patient),
+            guaranteed: guaranteed && timeouts.into_iter().all(patient),
             all: ReplicaSet::first(cluster.replicas),
             quorum: cluster.view_change_quorum.into(),
             window: window + window / 8 + 2 * config.message_max(),
@@ -181,7 +181,7 @@ impl NeedlessViewChange {
         let changed = self.late.max(self.changed_at[id.index()]).max(self.changed_at[primary.index()]);
         let quiet = context.seen.at.saturating_sub(changed);
         let contented = self.discontent.and(set([id, primary])).is_empty() && !cluster_view.lacks_time();
-        if !self.owed || quiet <= self.patience || !contented || !well(me) || !well(led) {
+        if !self.guaranteed || quiet <= self.patience || !contented || !well(me) || !well(led) {
             return None;
         }
         if !cluster_view.linked(id, primary)
@@ -205,7 +205,7 @@ impl NeedlessViewChange {
         let waited = context.seen.at - left;
         let ahead = self.wanted.iter().flatten().any(|(_, wanted)| *wanted > me.view)
             || cluster_view.replicas.iter().any(|state| state.view > me.view);
-        if !self.owed || !me.sound || me.status != Status::ViewChange || ahead || waited >= self.timeout {
+        if !self.guaranteed || !me.sound || me.status != Status::ViewChange || ahead || waited >= self.timeout {
             return None;
         }
         context.violation(
@@ -219,7 +219,7 @@ impl NeedlessViewChange {
     fn started(&self, context: &Context<'_>, view: u64) -> Option<Box<Violation>> {
         let Context { id, cluster_view, .. } = *context;
         let now = context.seen.at;
-        if !self.owed || cluster_view.replicas.iter().any(|state| state.view >= view) {
+        if !self.guaranteed || cluster_view.replicas.iter().any(|state| state.view >= view) {
             return None;
         }
         let quiet = now.saturating_sub(self.changed.max(self.late));

@@ -55,7 +55,7 @@ pub(in crate::invariants) struct RepairEfficiency {
     fast: Time,
     passed_over_max: u32,
     /// Whether the rules are owed. They are not if the membership can change, since the peers change with it.
-    owed: bool,
+    guaranteed: bool,
     asking: [Asking; REPLICAS_MAX],
 }
 
@@ -69,7 +69,7 @@ impl Invariant for RepairEfficiency {
         *self = RepairEfficiency {
             fast: 8 * config.message_max(),
             passed_over_max: u32::from(config.cluster.repair_explore) * others,
-            owed: !config.cluster.reconfigures(),
+            guaranteed: !config.cluster.reconfigures(),
             asking: Default::default(),
         };
     }
@@ -77,7 +77,7 @@ impl Invariant for RepairEfficiency {
     fn observe(&mut self, context: &Context<'_>) -> Option<Box<Violation>> {
         let now = context.seen.at;
         match context.seen.what {
-            _ if !self.owed => return None,
+            _ if !self.guaranteed => return None,
             Observation::RepairRequested { peer, to, .. } => return self.requested(context, peer, to),
             Observation::RepairEnded { peer, answered } => {
                 let peer = &mut self.asking[context.id.index()].peers[peer.index() % REPLICAS_MAX];
@@ -191,7 +191,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_is_owed_while_no_fast_peer_can_answer() {
+    fn nothing_is_guaranteed_while_no_fast_peer_can_answer() {
         let mut script = known();
         script.ok(0, O::Crashed);
         (0..40).for_each(|_| assert_eq!(ask(&mut script, 1, 50), None));

@@ -245,9 +245,9 @@ impl ReplicaView {
             // A state that only a start has found is no new promise: the crash may have cut off its further copies. The
             // next start may then find the old log, so only what both have in common is owed.
             let parting = || self.before.iter().zip(&self.log).position(|(old, new)| old.entry != new.entry);
-            let owed = if self.loading { parting().map_or(op, |same| same as u64).min(acknowledged) } else { op };
-            let held = if owed == op { Some(entry) } else { self.entry(owed).map(|held| held.entry) };
-            self.acknowledged = held.map(|held| (view, owed, held));
+            let guaranteed = if self.loading { parting().map_or(op, |same| same as u64).min(acknowledged) } else { op };
+            let held = if guaranteed == op { Some(entry) } else { self.entry(guaranteed).map(|held| held.entry) };
+            self.acknowledged = held.map(|held| (view, guaranteed, held));
         }
     }
 

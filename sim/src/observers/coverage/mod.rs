@@ -38,7 +38,7 @@ use crate::protocol::observation::{DropReason, MessageKind, Observation, RejectR
 use crate::protocol::property::{progress, step};
 
 use regions::{CLUSTERS, EFFECTS, FAULTS, LATE, LIES, LOGS, OUTCOMES, PROPERTIES, REPLICAS, TRANSITIONS};
-use steps::Step;
+use steps::CoveredStep;
 use words::{DOWN, GROUPS, acting, coarse, fine, groups, phase};
 
 pub(crate) use goal::GoalProgress;
@@ -143,7 +143,7 @@ pub struct Coverage {
     /// When and where each of them was reached.
     moments: Vec<Moment>,
     now: Moment,
-    step: Step,
+    step: CoveredStep,
     bits: Box<[u64; MAP_SIZE / 64]>,
     /// For each fact, those up to it that have held together with it.
     pairs: Box<[Facts; FACTS_MAX]>,
@@ -194,7 +194,7 @@ impl Default for Coverage {
             reached: Vec::new(),
             moments: Vec::new(),
             now: Moment::default(),
-            step: Step::default(),
+            step: CoveredStep::default(),
             bits: Box::new([0; MAP_SIZE / 64]),
             pairs: Box::new([0; FACTS_MAX]),
             liars: ReplicaSet::default(),

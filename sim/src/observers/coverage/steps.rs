@@ -35,14 +35,14 @@ const _: () = assert!(MessageKind::ALL.len() <= 32, "a bit for each kind that is
 
 /// The observations of one event.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Step {
+pub(super) struct CoveredStep {
     event: u64,
     kinds: u128,
     /// From the lowest bit: the kinds of messages sent (32 bits), the kind delivered (8), and the zones misread (8).
     details: u64,
 }
 
-impl Step {
+impl CoveredStep {
     /// What became of the message of this step: whether the replica refused it, sent something, and reported a change.
     pub(super) fn outcome(&self) -> u64 {
         let changes = !(INCIDENTAL | kinds::REJECTED | kinds::SENT | kinds::DELIVERED | kinds::RECEIVED);
@@ -55,7 +55,7 @@ impl Step {
     #[inline]
     pub(super) fn observe(&mut self, seen: &Seen) {
         if self.event != seen.event {
-            *self = Step { event: seen.event, ..Step::default() };
+            *self = CoveredStep { event: seen.event, ..CoveredStep::default() };
         }
         self.kinds |= 1 << seen.what.kind();
         self.details |= match seen.what {

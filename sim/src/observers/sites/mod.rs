@@ -27,7 +27,7 @@ const ENTRIES_MAX: usize = 8_192;
 /// What a server does at a site.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
-pub enum Deed {
+pub enum SiteKind {
     /// It prints a log line.
     Line,
     /// It opens a file that exists. That changes nothing, so only the moment before it is a site.
@@ -62,7 +62,7 @@ pub struct Site {
     /// Its name.
     pub name: Label,
     /// What the server does.
-    pub deed: Deed,
+    pub site_kind: SiteKind,
     /// Whether the server is about to do that, or has done it.
     pub is_before: bool,
     /// The site of the log line that its thread has just printed, which tells apart the uses of one step.
@@ -73,8 +73,8 @@ pub struct Site {
 
 impl Site {
     /// A site that follows no log line.
-    pub fn new(name: Label, deed: Deed, is_before: bool) -> Site {
-        Site { name, deed, is_before, line: None, name_with_line: None }
+    pub fn new(name: Label, site_kind: SiteKind, is_before: bool) -> Site {
+        Site { name, site_kind, is_before, line: None, name_with_line: None }
     }
 
     /// Whether a trigger with this name counts a visit to it.
@@ -200,7 +200,7 @@ impl Sites {
     pub fn note(&mut self, (at, id): (Time, ReplicaId), site: Site, role: Label) {
         let Some(since) = time_before(at) else { return };
         let situation = Situation { site, role };
-        if site.deed == Deed::Enter {
+        if site.site_kind == SiteKind::Enter {
             return self.note_entry((since, id), situation);
         }
         *self.tally.visits.entry(site).or_default() += 1;
@@ -267,10 +267,13 @@ mod tests {
         let (mut sites, name) = (Sites::default(), Label(5));
         sites.arm(9, AtSite { name, replica: Some(ONE), count: 2, delay: 0 });
         for (id, name) in [(ReplicaId(0), name), (ONE, Label(6)), (ONE, name)] {
-            assert_eq!(sites.fire(id, &Site::new(name, Deed::Write, true)), []);
+            assert_eq!(sites.fire(id, &Site::new(name, SiteKind::Write, true)), []);
         }
         assert_eq!((sites.stops_of(ReplicaId(0)), sites.stops_of(ONE)), (vec![], vec![(name, 1)]));
-        assert_eq!(sites.fire(ONE, &Site::new(name, Deed::Write, true)), [Fired { action: 9, delay: 0, subject: ONE }]);
+        assert_eq!(
+            sites.fire(ONE, &Site::new(name, SiteKind::Write, true)),
+            [Fired { action: 9, delay: 0, subject: ONE }]
+        );
         assert!(sites.holds(ONE) && !sites.holds(ReplicaId(0)));
         sites.acts(9);
         assert!(!sites.holds(ONE) && sites.stops_of(ONE).is_empty());
@@ -278,7 +281,7 @@ mod tests {
 
     #[test]
     fn a_visit_counts_from_the_last_time_that_an_input_can_express() {
-        let (mut sites, site) = (Sites::default(), Site::new(Label(5), Deed::Write, false));
+        let (mut sites, site) = (Sites::default(), Site::new(Label(5), SiteKind::Write, false));
         for at in [0, 1, TIME_UNIT, TIME_UNIT + 1, TIME_UNIT + 2] {
             sites.note((at, ONE), site, Label(0));
         }
@@ -288,12 +291,12 @@ mod tests {
 
     #[test]
     fn entries_of_functions_leave_room_for_the_other_visits() {
-        let (mut sites, site) = (Sites::default(), |name, deed| Site::new(name, deed, true));
+        let (mut sites, site) = (Sites::default(), |name, site_kind| Site::new(name, site_kind, true));
         for name in 1..=2 * ENTRIES_MAX as u32 {
-            sites.note((1, ONE), site(Label(name), Deed::Enter), Label(0));
+            sites.note((1, ONE), site(Label(name), SiteKind::Enter), Label(0));
         }
-        sites.note((1, ONE), site(Label(0), Deed::Write), Label(0));
+        sites.note((1, ONE), site(Label(0), SiteKind::Write), Label(0));
         assert_eq!(sites.visits.len(), ENTRIES_MAX + 1);
-        assert_eq!(sites.visits[ENTRIES_MAX].situation.site.deed, Deed::Write);
+        assert_eq!(sites.visits[ENTRIES_MAX].situation.site.site_kind, SiteKind::Write);
     }
 }

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 
-use super::{Deed, Site};
+use super::{Site, SiteKind};
 use crate::observers::triggers::{bit, bit_of};
 use crate::plan::Trigger;
 use crate::plan::label::Label;
@@ -65,10 +65,10 @@ impl Taken {
 
     fn named(self) -> Site {
         let sent = MessageKind::ALL.into_iter().filter(|kind| self.does(Trigger::Sent(*kind)));
-        let deeds = DEEDS.into_iter().filter(|(watch, _)| self.does(*watch)).map(|(_, words)| words.to_string());
-        let deeds: Vec<_> = deeds.chain(sent.map(|kind| format!("sends {kind:?}"))).collect();
-        let deeds = if deeds.is_empty() { String::new() } else { format!(" ({})", deeds.join(", ")) };
-        Site::new(Label::of(&format!("after {}{deeds}", self.step)), Deed::Step, false)
+        let site_kinds = DEEDS.into_iter().filter(|(watch, _)| self.does(*watch)).map(|(_, words)| words.to_string());
+        let site_kinds: Vec<_> = site_kinds.chain(sent.map(|kind| format!("sends {kind:?}"))).collect();
+        let site_kinds = if site_kinds.is_empty() { String::new() } else { format!(" ({})", site_kinds.join(", ")) };
+        Site::new(Label::of(&format!("after {}{site_kinds}", self.step)), SiteKind::Step, false)
     }
 }
 

@@ -38,7 +38,7 @@
 //! A lie has other fields from byte 8 on, one byte each: kind (a slot of `LIE_KINDS`), field (of `FIELDS`), way (of
 //! `HOWS`), amount (mostly 1, see `amount`), receiver (like the trigger's replica), count less 1.
 //!
-//! A record with a mark in bytes 0, 3 and 6 is a standing rule: bytes 2, 4 and 5 say when its action repeats (`plan/every.rs`).
+//! A record with a mark in bytes 0, 3 and 6 is a repeating fault: bytes 2, 4 and 5 say when its action repeats (`plan/every.rs`).
 //!
 //! Stored inputs have every value in byte 1. So a slot from 40 on counts only in a record with a mark in bytes 10, 11 and 15.
 //!
@@ -65,7 +65,7 @@ use crate::protocol::observation::MessageKind;
 /// The unit of a trigger's delay.
 const DELAY_UNIT: Time = 10 * MICROSECOND;
 
-/// The bytes that mark a standing rule, with their values, and those that hold its moments.
+/// The bytes that mark a repeating fault, with their values, and those that hold its moments.
 const RULE_MARK: [(usize, u8); 3] = [(0, 0xC5), (3, 0x72), (6, 0x9B)];
 const RULE_BYTES: [usize; 3] = [2, 4, 5];
 

@@ -40,7 +40,7 @@ pub(super) fn has_rounds(case: &Case) -> bool {
 impl Core {
     pub(super) fn plan_rounds(&mut self, case: &Case) {
         // The clients of a workload have phases of their own.
-        let are_running = self.callers.is_none() && self.deployment().is_none() && has_rounds(case);
+        let are_running = self.workload_clients.is_none() && self.deployment().is_none() && has_rounds(case);
         self.rounds = Rounds { are_running, current: Some(Current::START), ..Rounds::default() };
     }
 
@@ -158,16 +158,16 @@ impl Core {
 
     /// Counts what a replica did in the last event, which may end the round.
     fn count_step(&mut self) {
-        let mut deeds = std::mem::take(&mut self.rounds.deeds);
-        let (Some(id), Some(current)) = (deeds.replica, &mut self.rounds.current) else { return };
-        let steps = deeds.steps();
+        let mut site_kinds = std::mem::take(&mut self.rounds.site_kinds);
+        let (Some(id), Some(current)) = (site_kinds.replica, &mut self.rounds.current) else { return };
+        let steps = site_kinds.steps();
         let Some(rarest) = steps.iter().last() else { return };
         steps.iter().for_each(|step| current.steps[step as usize] = current.steps[step as usize].saturating_add(1));
         current.idle_steps += 1;
         if steps.has(RoundStep::Notable) {
             current.idle_steps = 0;
             self.rounds.subject = id;
-            self.rounds.subject_sent = deeds.last_sent();
+            self.rounds.subject_sent = site_kinds.last_sent();
         }
         if current.awaits_leader && steps.has(RoundStep::ViewStarted) {
             current.deadline = self.now;
@@ -180,12 +180,12 @@ impl Core {
         }
 
         // A cluster that may break by right is no place to go on from.
-        let is_worth_noting = self.coverage.counted && self.owed.safety && self.beyond.is_none();
+        let is_worth_noting = self.coverage.counted && self.guaranteed.safety && self.beyond.is_none();
         if is_worth_noting && !self.liars.has(id) {
-            deeds.is_lied_to = self.marks.sole_lie(self.event).is_some();
-            deeds.has_twins = self.split.is_some();
+            site_kinds.is_lied_to = self.marks.sole_lie(self.event).is_some();
+            site_kinds.has_twins = self.split.is_some();
             let unsynced = self.nodes[id.index()].device.disk.pending_zones();
-            let facts = self.rounds.fact_finder.after(id, (&deeds, steps), unsynced, &self.cluster_view);
+            let facts = self.rounds.fact_finder.after(id, (&site_kinds, steps), unsynced, &self.cluster_view);
             self.coverage.pairs_hold(facts, (self.now, id));
             if let (Some(action), Ok(count)) = (action, count) {
                 let is_rare = steps.has(RoundStep::Rare);

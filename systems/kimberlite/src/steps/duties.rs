@@ -21,7 +21,7 @@ use crate::repairs::TO_A_PEER_MAX;
 /// A rule, and the test of whether a step obeys it.
 type Duty = (&'static Rule, fn(&Step<'_>) -> bool);
 
-fn owed_if(condition: bool, rule: &'static Rule, is_done: fn(&Step<'_>) -> bool) -> Option<Duty> {
+fn guaranteed_if(condition: bool, rule: &'static Rule, is_done: fn(&Step<'_>) -> bool) -> Option<Duty> {
     condition.then_some((rule, is_done))
 }
 
@@ -60,7 +60,7 @@ struct Collected {
 #[derive(Default)]
 pub struct Duties {
     /// The duty of the step that it is making.
-    owed: Option<Duty>,
+    guaranteed: Option<Duty>,
     /// The kind, sender, view and op of the messages whose second copy the crate drops as a replay.
     seen: BTreeSet<(u8, ReplicaId, u64, u64)>,
     is_repeated: bool,
@@ -91,19 +91,19 @@ impl Duties {
     pub fn before_event(&mut self, state: &ReplicaState, event: &ReplicaEvent) {
         let now = Numbers::of(state);
         let leads = state.is_acting_leader();
-        self.owed = match event {
-            ReplicaEvent::Tick => owed_if(leads, &rules::NO_HEARTBEAT, sends!(Heartbeat | Commit)),
+        self.guaranteed = match event {
+            ReplicaEvent::Tick => guaranteed_if(leads, &rules::NO_HEARTBEAT, sends!(Heartbeat | Commit)),
             ReplicaEvent::Timeout(TimeoutKind::Prepare(op)) => {
-                owed_if(leads && op.as_u64() == now.next_commit(), &rules::NO_RESEND, sends!(Prepare))
+                guaranteed_if(leads && op.as_u64() == now.next_commit(), &rules::NO_RESEND, sends!(Prepare))
             }
             ReplicaEvent::Timeout(TimeoutKind::Heartbeat) => {
-                owed_if(now.is_normal() && !leads, &rules::NO_WISH, sends!(StartViewChange))
+                guaranteed_if(now.is_normal() && !leads, &rules::NO_WISH, sends!(StartViewChange))
             }
             ReplicaEvent::Timeout(TimeoutKind::ViewChange) => {
-                owed_if(now.status == ReplicaStatus::ViewChange, &rules::NO_WISH, sends!(StartViewChange))
+                guaranteed_if(now.status == ReplicaStatus::ViewChange, &rules::NO_WISH, sends!(StartViewChange))
             }
             ReplicaEvent::Timeout(TimeoutKind::Recovery) => {
-                owed_if(state.is_recovering(), &rules::NO_RECOVERY_REQUEST, sends!(RecoveryRequest))
+                guaranteed_if(state.is_recovering(), &rules::NO_RECOVERY_REQUEST, sends!(RecoveryRequest))
             }
             _ => None,
         };
@@ -127,7 +127,7 @@ impl Duties {
             self.started = self.started.max(view);
         }
         let is_current = now.is_normal() && view == now.view;
-        self.owed = match &message.payload {
+        self.guaranteed = match &message.payload {
             Payload::StartViewChange(_) | Payload::DoViewChange(_) | Payload::StartView(_) => {
                 self.view_change(state, message, view)
             }
@@ -136,25 +136,29 @@ impl Duties {
             Payload::PrepareOk(ok) if is_current => {
                 let op = ok.op_number.as_u64();
                 self.collected.acknowledged.entry(op).and_modify(|others| others.insert(from));
-                owed_if(op == now.next_commit() && op <= now.op && self.can_commit(now), &rules::NO_COMMIT, commits)
+                guaranteed_if(
+                    op == now.next_commit() && op <= now.op && self.can_commit(now),
+                    &rules::NO_COMMIT,
+                    commits,
+                )
             }
             Payload::Heartbeat(heartbeat) if is_current => {
                 let is_news = (now.next_commit()..=now.op).contains(&heartbeat.commit_number.as_u64());
-                owed_if(is_news, &rules::NO_BACKUP_COMMIT, commits)
+                guaranteed_if(is_news, &rules::NO_BACKUP_COMMIT, commits)
             }
             Payload::Heartbeat(_) => {
                 let is_behind = now.is_normal() && view > now.view;
-                owed_if(is_behind, &rules::NO_STATE_REQUEST, sends!(StateTransferRequest | StartViewChange))
+                guaranteed_if(is_behind, &rules::NO_STATE_REQUEST, sends!(StateTransferRequest | StartViewChange))
             }
             Payload::RepairRequest(asked) => serve_repair(now, asked),
             Payload::RepairResponse(answer) => use_repair(state, answer),
             Payload::StateTransferRequest(asked) => {
                 let is_ahead = now.is_normal() && asked.known_checkpoint.as_u64() < now.commit;
-                owed_if(is_ahead, &rules::NO_STATE, sends!(StateTransferResponse))
+                guaranteed_if(is_ahead, &rules::NO_STATE, sends!(StateTransferResponse))
             }
             Payload::StateTransferResponse(answer) => self.use_state(now, from, answer),
             Payload::RecoveryRequest(_) => {
-                owed_if(now.is_normal(), &rules::NO_RECOVERY_ANSWER, sends!(RecoveryResponse))
+                guaranteed_if(now.is_normal(), &rules::NO_RECOVERY_ANSWER, sends!(RecoveryResponse))
             }
             Payload::RecoveryResponse(answer) => self.recover(state, from, answer),
             _ => None,
@@ -169,9 +173,9 @@ impl Duties {
         }
         let has_budget = self.repairs < TO_A_PEER_MAX * (now.members.len() as usize - 1);
         let lacks_commits = prepare.commit_number.as_u64() > now.op;
-        owed_if(op.checked_sub(1) == Some(now.op), &rules::NO_ACKNOWLEDGEMENT, sends!(PrepareOk)).or_else(|| {
+        guaranteed_if(op.checked_sub(1) == Some(now.op), &rules::NO_ACKNOWLEDGEMENT, sends!(PrepareOk)).or_else(|| {
             let has_to_ask = lacks_commits && has_budget && !state.is_repairing();
-            owed_if(has_to_ask, &rules::NO_REPAIR_REQUEST, sends!(RepairRequest | WriteReorderGapRequest))
+            guaranteed_if(has_to_ask, &rules::NO_REPAIR_REQUEST, sends!(RepairRequest | WriteReorderGapRequest))
         })
     }
 
@@ -187,21 +191,21 @@ impl Duties {
             _ if self.is_repeated => None,
             Payload::StartViewChange(_) if is_awaited => {
                 wishes.insert(sender(message));
-                owed_if(
+                guaranteed_if(
                     wishes.len() + 1 == now.majority() && view > self.started,
                     &rules::NO_VOTE,
                     sends!(DoViewChange),
                 )
             }
             Payload::StartViewChange(_) => {
-                owed_if(view > now.view && !state.is_recovering(), &rules::NO_WISH, sends!(StartViewChange))
+                guaranteed_if(view > now.view && !state.is_recovering(), &rules::NO_WISH, sends!(StartViewChange))
             }
             Payload::DoViewChange(_) if is_awaited && state.is_leader() => {
                 votes.insert(sender(message));
-                owed_if(votes.len() >= now.majority() && !*has_hard_vote, &rules::NO_NEW_VIEW, sends!(StartView))
+                guaranteed_if(votes.len() >= now.majority() && !*has_hard_vote, &rules::NO_NEW_VIEW, sends!(StartView))
             }
             Payload::StartView(start) if is_awaited => {
-                owed_if(is_easy(start.commit_number.as_u64()), &rules::NO_JOINING, is_normal)
+                guaranteed_if(is_easy(start.commit_number.as_u64()), &rules::NO_JOINING, is_normal)
             }
             _ => None,
         }
@@ -217,7 +221,7 @@ impl Duties {
         let fits = |other: &StateTransferResponse| {
             other.merkle_root == answer.merkle_root && other.tail_base_op.as_u64() == now.next_commit()
         };
-        owed_if(answers.values().all(fits), &rules::UNUSED_STATE, commits)
+        guaranteed_if(answers.values().all(fits), &rules::UNUSED_STATE, commits)
     }
 
     fn recover(&mut self, state: &ReplicaState, from: ReplicaId, answer: &RecoveryResponse) -> Option<Duty> {
@@ -227,7 +231,7 @@ impl Duties {
         let leader = ReplicaId(state.config().leader_for_view(answer.view).as_u8());
         let agree = answers.values().all(|(view, commit)| *view == answer.view.as_u64() && *commit >= now.commit);
         let are_enough = answers.len() >= now.majority() as usize && answers.contains_key(&leader);
-        owed_if(agree && are_enough && answer.view.as_u64() >= now.view, &rules::NO_RECOVERY, is_normal)
+        guaranteed_if(agree && are_enough && answer.view.as_u64() >= now.view, &rules::NO_RECOVERY, is_normal)
     }
 
     /// Takes in the step. Returns the rule of the duty that it has neglected.
@@ -252,7 +256,7 @@ impl Duties {
                 _ => {}
             }
         }
-        let (rule, is_done) = self.owed.take()?;
+        let (rule, is_done) = self.guaranteed.take()?;
         (before.is_consistent() && !is_done(step)).then_some(rule)
     }
 }
@@ -263,7 +267,7 @@ fn sender(message: &Message) -> ReplicaId {
 
 fn serve_repair(now: Numbers, asked: &RepairRequest) -> Option<Duty> {
     let is_committed = asked.op_range_end.as_u64() <= now.next_commit();
-    owed_if(now.is_normal() && is_committed, &rules::NO_REPAIR, |step| {
+    guaranteed_if(now.is_normal() && is_committed, &rules::NO_REPAIR, |step| {
         step.sends(|sent| matches!(sent, Payload::RepairResponse(answer) if !answer.entries.is_empty()))
     })
 }
@@ -273,5 +277,5 @@ fn use_repair(state: &ReplicaState, answer: &RepairResponse) -> Option<Duty> {
     let repair = state.repair_state().filter(|repair| repair.nonce == answer.nonce)?;
     let first = answer.entries.first().filter(|first| first.op_number == repair.op_range_start)?;
     let follows = now.commit == now.op && first.op_number.as_u64() == now.next_commit() && first.view <= state.view();
-    owed_if(follows, &rules::UNUSED_REPAIR, |step| step.after.entries > step.before.entries)
+    guaranteed_if(follows, &rules::UNUSED_REPAIR, |step| step.after.entries > step.before.entries)
 }

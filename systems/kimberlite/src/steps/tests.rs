@@ -239,7 +239,7 @@ fn a_replica_that_ignores_a_message_neglects_its_duty() {
 }
 
 #[test]
-fn a_vote_is_owed_unless_the_leader_of_the_view_was_heard() {
+fn a_vote_is_guaranteed_unless_the_leader_of_the_view_was_heard() {
     let [leader, mut next, mut other] = three();
     let (wish, mut heartbeat) = (next.time_out(), leader.state.generate_heartbeat().unwrap());
     other.time_out();

@@ -21,7 +21,7 @@ use engine::base::terminal;
 use engine::base::terminal::{BAD, DOUBTFUL, GOOD, Progress, grouped, styled};
 use engine::base::{exit, format, system_file};
 use engine::cases::headline::title;
-use engine::process::judge::Ended;
+use engine::process::replay_worker::Ended;
 use engine::stored::kmb::Failure;
 
 /// The number of events printed before and after the jump.

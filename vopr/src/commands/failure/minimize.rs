@@ -22,8 +22,8 @@ use engine::base::terminal;
 use engine::base::terminal::{DOUBTFUL, GOOD, Progress, grouped, styled};
 use engine::base::{exit, format};
 use engine::cases::crash;
-use engine::process::judge::Ended;
 use engine::process::needed::{minimized_file, without_needless_faults};
+use engine::process::replay_worker::Ended;
 use engine::stored::kmb::Failure;
 use engine::systems::SystemEntry;
 

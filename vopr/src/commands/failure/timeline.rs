@@ -58,7 +58,7 @@ fn run_here(common: &Common, arguments: &Arguments, file: Option<(&Path, Medium)
     let mut engine = Engine::for_case(&kmb.case)?;
     let outcome = printed::recorded(|| engine.run(&kmb.case, RunOptions::RECORDED))?;
     let mut drawings = Drawings::of(kmb, &engine, &outcome);
-    if kmb.expected.is_some() && !drawings.timeline.finding.as_ref().is_some_and(|finding| finding.owed) {
+    if kmb.expected.is_some() && !drawings.timeline.finding.as_ref().is_some_and(|finding| finding.guaranteed) {
         terminal::tell("the run breaks nothing that is owed any more; this is its timeline all the same");
     }
     let clock = Clock::of_run(&engine);

@@ -32,7 +32,7 @@ pub(crate) struct Arguments {
 }
 
 #[derive(Serialize)]
-struct Entry {
+struct ScenarioRow {
     name: &'static str,
     title: String,
     phase: u8,
@@ -43,10 +43,10 @@ struct Entry {
     targets: Vec<&'static str>,
 }
 
-impl Entry {
+impl ScenarioRow {
     fn of(scenario: &Scenario) -> Self {
         let has = |target: &&scenarios::FuzzTarget| scenario.kind.is_some_and(|kind| target.scenarios.contains(&kind));
-        Entry {
+        ScenarioRow {
             name: scenario.name,
             title: scenario.title(),
             phase: scenario.phase,
@@ -79,8 +79,12 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     // Programs count on the plain list.
     let attacks = Scenario::attacks().filter(|_| arguments.name.is_some() || arguments.phase.is_some());
     let neutral = Scenario::neutral().filter(|_| arguments.name.is_some());
-    let entries: Vec<Entry> =
-        Scenario::all().chain(attacks).chain(neutral).filter(wanted).map(|scenario| Entry::of(&scenario)).collect();
+    let entries: Vec<ScenarioRow> = Scenario::all()
+        .chain(attacks)
+        .chain(neutral)
+        .filter(wanted)
+        .map(|scenario| ScenarioRow::of(&scenario))
+        .collect();
     match common.format {
         Format::Json => terminal::print_json(&serde_json::json!({
             "version": terminal::JSON_VERSION, "command": "scenarios", "scenarios": entries,
@@ -108,7 +112,7 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     Ok(engine::base::exit::CLEAN)
 }
 
-fn described(entries: &[Entry]) -> String {
+fn described(entries: &[ScenarioRow]) -> String {
     let mut text = String::new();
     for entry in entries {
         let _ = writeln!(text, "{}: {} (phase {})", entry.name, entry.title, entry.phase);

@@ -6,7 +6,7 @@ use clap::Args;
 use engine::base::error::Error;
 use engine::measure::bench::trial::{self, Arm, Options};
 use engine::process::subprocess;
-use engine::stored::known::Entry;
+use engine::stored::known::KnownBug;
 use engine::stored::named;
 
 use crate::arguments::SystemArguments;
@@ -59,5 +59,5 @@ pub(crate) fn run(arguments: Arguments) -> Result<u8, Error> {
     }
     let (without, others) = without.split();
     let options = Options { target, arm, system, bugs, seed, cpu_milliseconds, runs, corpus, failures, without };
-    others.trial(&options, rule.map(|rule| Entry { rule, step, reason: String::new() }), libfuzzer::drive)
+    others.trial(&options, rule.map(|rule| KnownBug { rule, step, reason: String::new() }), libfuzzer::drive)
 }

@@ -26,7 +26,7 @@ enum Verdict {
     Reached,
 }
 
-struct Row<'a> {
+struct VerdictRow<'a> {
     verdict: Verdict,
     name: String,
     evidence: String,
@@ -41,7 +41,7 @@ pub fn section(data: &Directory) -> Markup {
     // The log does not say what a run has broken if its cause is known, or if its file was removed.
     let found: usize = data.campaigns.iter().map(|past| past.found).sum();
     let is_complete = data.known_runs == 0 && found <= data.failures.len();
-    let table = |rows: &[Row<'_>]| {
+    let table = |rows: &[VerdictRow<'_>]| {
         let lines = html! { @for row in rows { (row.line(is_complete)) } };
         frame::table("Properties", &["verdict", "property or invariant", "evidence"], &lines)
     };
@@ -59,7 +59,7 @@ pub fn untested(data: &Directory) -> Vec<String> {
     rows.filter(|row| matches!(row.verdict, Verdict::NeverReached | Verdict::Unchecked)).map(|row| row.name).collect()
 }
 
-fn properties(data: &Directory) -> Vec<Row<'_>> {
+fn properties(data: &Directory) -> Vec<VerdictRow<'_>> {
     let mut broken = BTreeMap::<_, Vec<_>>::new();
     for failure in data.failures_of(property::NAME) {
         let rule = failure.kmb.expected.as_ref().map_or("", |violation| diagnosis::split(&violation.rule).0);
@@ -80,19 +80,20 @@ fn properties(data: &Directory) -> Vec<Row<'_>> {
             _ if can_fail => Verdict::Held,
             _ => Verdict::Reached,
         };
-        rows.push(Row {
+        rows.push(VerdictRow {
             verdict,
             name,
             evidence: format!("reached in {}", count(runs as usize, "run", "runs")),
             failures,
         });
     }
-    let unlogged = |(name, failures)| Row { verdict: Verdict::Violated, name, evidence: String::new(), failures };
+    let unlogged =
+        |(name, failures)| VerdictRow { verdict: Verdict::Violated, name, evidence: String::new(), failures };
     rows.extend(broken.into_iter().map(unlogged));
     rows
 }
 
-fn invariants(data: &Directory) -> Vec<Row<'_>> {
+fn invariants(data: &Directory) -> Vec<VerdictRow<'_>> {
     let of_failures = data.failures.first().map_or("", |failure| &failure.kmb.case.system);
     let system = data.campaigns.last().map_or(of_failures, |past| &past.started.system);
     let runs = data.latest().fold(0_u64, |sum, progress| sum.saturating_add(progress.runs));
@@ -117,12 +118,12 @@ fn invariants(data: &Directory) -> Vec<Row<'_>> {
         } else {
             (Verdict::Held, format!("watched in {}", count(runs as usize, "run", "runs")))
         };
-        Row { verdict, name: systems::wording(system).name(name), evidence, failures }
+        VerdictRow { verdict, name: systems::wording(system).name(name), evidence, failures }
     };
     names.into_iter().map(row).collect()
 }
 
-impl Row<'_> {
+impl VerdictRow<'_> {
     fn line(&self, is_complete: bool) -> Markup {
         let (class, verdict) = match self.verdict {
             Verdict::Violated => ("bad", "violated"),

@@ -70,14 +70,14 @@ pub struct LogLine {
 #[derive(Debug, Serialize, Deserialize)]
 pub struct Explanation {
     /// The sentences, in order.
-    pub steps: Vec<Step>,
+    pub steps: Vec<ReplayStep>,
     /// The number of facts that were left out.
     pub left_out: usize,
 }
 
 /// A sentence of an explanation.
 #[derive(Debug, Serialize, Deserialize)]
-pub struct Step {
+pub struct ReplayStep {
     /// The virtual time.
     pub at: u64,
     /// The sentence.
@@ -106,7 +106,7 @@ impl Replay {
                 .steps
                 .into_iter()
                 .zip(gaps)
-                .map(|(step, gap)| Step { at: step.at, text: step.text, gap })
+                .map(|(step, gap)| ReplayStep { at: step.at, text: step.text, gap })
                 .collect();
             Some(Explanation { steps, left_out: told.left_out })
         } else {

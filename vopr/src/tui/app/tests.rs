@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use super::*;
-use crate::tui::steps::{Kind, Recording, State, Step};
+use crate::tui::steps::{Kind, Recording, ShownStep, State};
 use engine::systems::REFERENCE;
 
 /// A data directory with a failure, its minimized version, and files that are not failures.
@@ -33,7 +33,7 @@ pub fn app() -> (App, tempfile::TempDir) {
 
 /// An artificial run of two replicas: two events of three steps each, then the violation.
 pub fn recording() -> Recording {
-    let step = |event: u64, kind: Kind, text: &str, view: Option<u64>| Step {
+    let step = |event: u64, kind: Kind, text: &str, view: Option<u64>| ShownStep {
         at: event * 1_000_000,
         event,
         who: sim::Who::Replica(sim::ReplicaId((event % 2) as u8)),
@@ -138,14 +138,14 @@ fn leaving_during_a_campaign_asks_for_confirmation() {
 
 #[test]
 fn failures_are_grouped_and_the_smallest_is_stepped_through() {
-    use crate::tui::failures::Row;
+    use crate::tui::failures::FailureRow;
     let (mut app, here) = app();
     press(&mut app, "3");
     let rows = &app.failures.rows;
-    let causes = rows.iter().filter(|row| matches!(row, Row::Cause { .. })).count();
-    let unreadable: Vec<_> = rows.iter().filter(|row| matches!(row, Row::Unreadable(..))).collect();
+    let causes = rows.iter().filter(|row| matches!(row, FailureRow::Cause { .. })).count();
+    let unreadable: Vec<_> = rows.iter().filter(|row| matches!(row, FailureRow::Unreadable(..))).collect();
     assert_eq!((causes, unreadable.len(), rows.len()), (2, 2, 6));
-    assert!(matches!(unreadable[0], Row::Unreadable(file, _) if file == "evil\u{FFFD}[2J.kmb"));
+    assert!(matches!(unreadable[0], FailureRow::Unreadable(file, _) if file == "evil\u{FFFD}[2J.kmb"));
     press(&mut app, "G");
     assert_eq!(code(&mut app, KeyCode::Enter), None);
     assert!(app.message.starts_with("short.kmb: cut off"), "{}", app.message);
@@ -163,8 +163,8 @@ fn failures_are_grouped_and_the_smallest_is_stepped_through() {
 }
 
 fn rows_of(file: &str, app: &App) -> usize {
-    use crate::tui::failures::Row;
-    let is = |row: &Row| matches!(row, Row::Failure(number) if app.data.failures[*number].file == file);
+    use crate::tui::failures::FailureRow;
+    let is = |row: &FailureRow| matches!(row, FailureRow::Failure(number) if app.data.failures[*number].file == file);
     app.failures.rows.iter().position(is).unwrap()
 }
 

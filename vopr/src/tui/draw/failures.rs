@@ -7,7 +7,7 @@ use ratatui::widgets::{Paragraph, Wrap};
 
 use crate::tui::app::App;
 use crate::tui::draw::{Theme, boxed, rows, split_in_two};
-use crate::tui::failures::Row;
+use crate::tui::failures::FailureRow;
 use engine::base::format;
 use engine::base::format::printable;
 use engine::campaigns::data_dir::ListedFailure;
@@ -32,20 +32,22 @@ pub fn draw(frame: &mut Frame, area: Rect, app: &App, theme: Theme) {
     rows(frame, inside, failures.list, |index| row(&failures.rows[index], app, theme));
     let (title, lines) = match (failures.failure(&app.data), failures.rows.get(failures.list.at)) {
         (Some(failure), _) => (printable(failure.smallest_file()), describe(app, failure, theme)),
-        (None, Some(Row::Unreadable(file, why))) => (file.clone(), vec![Line::styled(clip(why), theme.doubtful())]),
+        (None, Some(FailureRow::Unreadable(file, why))) => {
+            (file.clone(), vec![Line::styled(clip(why), theme.doubtful())])
+        }
         (None, _) => (String::new(), Vec::new()),
     };
     let inside = boxed(frame, details, format!(" {title} "));
     frame.render_widget(Paragraph::new(lines).wrap(Wrap { trim: false }), inside);
 }
 
-fn row(row: &Row, app: &App, theme: Theme) -> Line<'static> {
+fn row(row: &FailureRow, app: &App, theme: Theme) -> Line<'static> {
     match row {
-        Row::Cause { text, count, .. } => {
+        FailureRow::Cause { text, count, .. } => {
             let count = if *count == 1 { String::new() } else { format!("  ({count} files)") };
             Line::from(vec![Span::styled(clip(text), theme.bad()), Span::styled(count, theme.faint())])
         }
-        Row::Failure(number) => {
+        FailureRow::Failure(number) => {
             let Some(failure) = app.data.failures.get(*number) else { return Line::default() };
             let actions = match (failure.kmb.case.actions.len(), &failure.minimized) {
                 (before, Some((_, smaller))) => format!("{} of {before} actions", smaller.case.actions.len()),
@@ -57,7 +59,7 @@ fn row(row: &Row, app: &App, theme: Theme) -> Line<'static> {
                 Span::styled(format!("{actions}, {}", printable(&failure.kmb.case.scenario)), theme.faint()),
             ])
         }
-        Row::Unreadable(file, why) => Line::from(vec![
+        FailureRow::Unreadable(file, why) => Line::from(vec![
             Span::styled("unreadable  ", theme.doubtful()),
             Span::raw(format!("{}: ", clip(file))),
             Span::styled(clip(why), theme.faint()),

@@ -8,7 +8,7 @@ use ratatui::widgets::{Paragraph, Wrap};
 
 use crate::tui::app::App;
 use crate::tui::draw::{Theme, WIDE, boxed, rows};
-use crate::tui::steps::{Condition, Kind, State, Step};
+use crate::tui::steps::{Condition, Kind, ShownStep, State};
 use crate::tui::timeline::{Timeline, servers, who};
 use engine::base::format;
 use engine::base::terminal::grouped;
@@ -120,7 +120,7 @@ fn draw_steps(frame: &mut Frame, area: Rect, timeline: &Timeline, theme: Theme) 
 }
 
 /// A step in one line. The number and the time of an event are at its first step.
-fn line(step: &Step, first: bool, theme: Theme) -> Line<'static> {
+fn line(step: &ShownStep, first: bool, theme: Theme) -> Line<'static> {
     let style = match step.kind {
         Kind::Violation => theme.bad(),
         Kind::Fault => theme.doubtful(),

@@ -19,7 +19,7 @@ use sim::{
     ActionKind, Begun, Case, EntryHash, MessageKind, Observation, ReplicaId, Seen, Status, Target, Violation, Who,
 };
 
-use crate::analysis::explain::Step;
+use crate::analysis::explain::ExplainedStep;
 use crate::analysis::explain::causality::{Cone, Past};
 use crate::analysis::explain::focus::Focus;
 use crate::analysis::explain::phrase;
@@ -119,7 +119,7 @@ impl Fact {
     }
 
     /// Converts the fact to a sentence.
-    pub fn told(self, wording: Wording) -> Step {
+    pub fn told(self, wording: Wording) -> ExplainedStep {
         let ids: Vec<ReplicaId> = self.replicas.iter().map(|id| ReplicaId(*id)).collect();
         let mut text = if ids.is_empty() {
             self.verb
@@ -136,7 +136,7 @@ impl Fact {
         let part = |(number, part): (usize, &str)| if number % 2 == 0 { wording.text(part) } else { part.to_string() };
         let ours = ours.split(QUOTE).enumerate().map(part).collect::<Vec<_>>().join("`");
         let text = format!("{}{own}.", wording.named(&phrase::capital(&ours)));
-        Step { at: self.at, event: self.event, replicas: ids, text }
+        ExplainedStep { at: self.at, event: self.event, replicas: ids, text }
     }
 }
 

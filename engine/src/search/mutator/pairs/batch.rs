@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use scenarios::roster::nodes_of;
 use scenarios::{Draw, FAILOVER, Scenario};
 use sim::observers::outcomes::ActionOutcome;
-use sim::observers::sites::{Deed, Site, SiteTally};
+use sim::observers::sites::{Site, SiteKind, SiteTally};
 use sim::plan::at_site::AtSite;
 use sim::plan::label::Label;
 use sim::{Action, ReplicaId};
@@ -78,7 +78,7 @@ impl Pairs {
             // What is special to this scenario cannot be tried in the others.
             weight = weight / expected.usual_chance * expected.chance;
             // A fault at the entry of a function mostly has the same effect as at the next system call.
-            weight /= if site.deed == Deed::Enter { 4 } else { 1 };
+            weight /= if site.site_kind == SiteKind::Enter { 4 } else { 1 };
             all.push(Candidate { site, expected, weight, columns });
         }
         all

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use sim::observers::sites::{Deed, Site, SiteTally};
+use sim::observers::sites::{Site, SiteKind, SiteTally};
 
 /// A probability of one.
 pub const CERTAIN: u64 = 1 << 10;
@@ -57,7 +57,7 @@ impl Frequencies {
 
     pub fn expected(&self, scenario: &str, site: &Site) -> Expected {
         // Counting the entries of functions would cost a trap for each.
-        if site.deed == Deed::Enter {
+        if site.site_kind == SiteKind::Enter {
             return Expected { chance: CERTAIN / 2, usual_chance: CERTAIN / 2, visits: 3 };
         }
         let of = |sums: &Sums| (sums.runs, sums.sites.get(site).copied().unwrap_or_default());

@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 
 use scenarios::{Draw, Scenario};
-use sim::observers::sites::{Deed, SiteVisit, Situation};
+use sim::observers::sites::{SiteKind, SiteVisit, Situation};
 use sim::plan::at_site::AtSite;
 use sim::{Action, ActionKind};
 
@@ -23,11 +23,11 @@ const CRASHES: usize = 5;
 const OWN_SITE: u64 = 64;
 
 /// How often a fault is tried at a site. After a write, a power failure mostly leaves what the last sync has left.
-fn weight(column: &str, deed: Deed) -> u64 {
-    match (column, deed) {
-        ("power failure", Deed::Sync | Deed::Change) => 6,
-        ("power failure", Deed::Create | Deed::Write) | ("kill", Deed::Sync | Deed::Change) => 1,
-        ("kill", Deed::Create | Deed::Write) => 2,
+fn weight(column: &str, site_kind: SiteKind) -> u64 {
+    match (column, site_kind) {
+        ("power failure", SiteKind::Sync | SiteKind::Change) => 6,
+        ("power failure", SiteKind::Create | SiteKind::Write) | ("kill", SiteKind::Sync | SiteKind::Change) => 1,
+        ("kill", SiteKind::Create | SiteKind::Write) => 2,
         _ => 0,
     }
 }
@@ -42,7 +42,7 @@ impl Pairs {
         }
         let mut open = Vec::new();
         for (row, visit) in rows {
-            let weight = |column: usize| weight(&self.columns[column].name, row.site.deed);
+            let weight = |column: usize| weight(&self.columns[column].name, row.site.site_kind);
             let columns: Vec<_> = self.tries_of(&row).into_iter().filter(|it| weight(it.0) > 0).collect();
             let round = columns.iter().fold(0, |sum: u32, (_, tries)| sum.saturating_add(*tries));
             let elsewhere = self.frequencies.runs_outside(scenario.name, &row.site);

@@ -3,7 +3,7 @@
 use scenarios::roster::{admits, nodes_of, roster_of};
 use scenarios::{Draw, FAILOVER, Scenario};
 use sim::base::time::{MICROSECOND, MILLISECOND};
-use sim::observers::sites::{Deed, Site};
+use sim::observers::sites::{Site, SiteKind};
 use sim::plan::at_site::AtSite;
 use sim::{Action, ActionKind, ReplicaId, Target, Time};
 
@@ -14,7 +14,7 @@ const LEADER: Target = Target::Primary;
 #[derive(Clone, Copy)]
 enum Spot {
     /// Before a call of one of these kinds.
-    Before(&'static [Deed]),
+    Before(&'static [SiteKind]),
     /// After any step.
     After,
     /// The same, or at the entry of a function.
@@ -45,7 +45,7 @@ impl Column {
     /// Draws the fault for a visit to a site.
     pub fn actions(&self, site: &Site, mut visit: AtSite, scenario: &Scenario, draw: &mut Draw) -> Vec<Action> {
         // A client on the node's machine would lose power before it has read its reply.
-        if site.deed == Deed::Local && !site.is_before && draw.chance(75) {
+        if site.site_kind == SiteKind::Local && !site.is_before && draw.chance(75) {
             visit.delay = MICROSECOND;
         }
         let fault = (self.make)(draw, scenario);
@@ -61,15 +61,15 @@ impl Column {
 
     /// Whether the fault keeps a node from reading its data, of which it has none at its first start.
     pub fn needs_data(&self) -> bool {
-        matches!(self.spot, Spot::Before([Deed::Read | Deed::Open]))
+        matches!(self.spot, Spot::Before([SiteKind::Read | SiteKind::Open]))
     }
 
     /// `role` is the text of the row's role.
     pub fn fits(&self, site: &Site, role: &str) -> bool {
         match self.spot {
-            Spot::Before(deeds) => site.is_before && deeds.contains(&site.deed),
+            Spot::Before(site_kinds) => site.is_before && site_kinds.contains(&site.site_kind),
             Spot::After => !site.is_before,
-            Spot::Anywhere => !site.is_before || site.deed == Deed::Enter,
+            Spot::Anywhere => !site.is_before || site.site_kind == SiteKind::Enter,
             Spot::AfterFollower => !site.is_before && role == "follower",
         }
     }
@@ -128,7 +128,7 @@ fn column(name: &str, weight: u64, spot: Spot, make: fn(&mut Draw) -> ActionKind
 }
 
 fn of_calls() -> [Column; 8] {
-    use Deed::{Change, Create, Enter, Local, Message, Open, Stream, Sync, Write};
+    use SiteKind::{Change, Create, Enter, Local, Message, Open, Stream, Sync, Write};
     let before = Spot::Before;
     // On Linux, a write is mostly short because the disk has become full.
     let short_write = |draw: &mut Draw, _: &Scenario| {
@@ -182,7 +182,7 @@ fn of_calls() -> [Column; 8] {
 
 /// The failures of calls that change nothing, and of the whole disk.
 fn of_environment() -> [Column; 4] {
-    use Deed::{Change, Create, Lookup, Open, Read, Sync, Write};
+    use SiteKind::{Change, Create, Lookup, Open, Read, Sync, Write};
     let before = Spot::Before;
     // ext4 loses what was not synced when it turned read-only, as in a power failure.
     let read_only = |draw: &mut Draw, scenario: &Scenario| {
@@ -208,7 +208,7 @@ fn of_environment() -> [Column; 4] {
 
 fn endless() -> [Column; 2] {
     [
-        column("silent connection", 2, Spot::Before(&[Deed::Stream]), |_| ActionKind::SilenceConnection {
+        column("silent connection", 2, Spot::Before(&[SiteKind::Stream]), |_| ActionKind::SilenceConnection {
             target: NODE,
         }),
         column("new address", 1, Spot::After, |_| ActionKind::NewAddress { target: NODE }),

@@ -12,13 +12,13 @@ use std::collections::BTreeMap;
 
 use scenarios::{Choice, FAILOVER};
 use sim::observers::outcomes::ActionOutcome;
-use sim::observers::sites::{Deed, Site, SiteHit, SiteTally, SiteVisit, Situation};
+use sim::observers::sites::{Site, SiteHit, SiteKind, SiteTally, SiteVisit, Situation};
 use sim::plan::detail::TIME_UNIT;
 use sim::{Action, ActionKind, Plan, Time, When};
 
 use super::focus::Focus;
 use super::is_branch;
-use crate::campaigns::pairs::{Ledger, Row};
+use crate::campaigns::pairs::{Ledger, PairRow};
 use frequencies::Frequencies;
 use menu::Column;
 use probes::AFTERMATH;
@@ -94,8 +94,9 @@ impl Pairs {
         let load_at = loads.map(|load| if let When::At(at) = load.when { at } else { 0 }).min();
         let visits: Vec<_> = visits.filter(|visit| visit.since + AFTERMATH < scenario.config.heal_at).collect();
         // These kinds come in crowds of their own, which take no turns from the other sites.
-        let apart = |deed| matches!(deed, Deed::Enter | Deed::Read | Deed::Lookup).then_some(deed);
-        let moment = |it: &SiteVisit| (it.since, it.at_site.replica, apart(it.situation.site.deed));
+        let apart =
+            |site_kind| matches!(site_kind, SiteKind::Enter | SiteKind::Read | SiteKind::Lookup).then_some(site_kind);
+        let moment = |it: &SiteVisit| (it.since, it.at_site.replica, apart(it.situation.site.site_kind));
         let mut crowds = BTreeMap::new();
         for visit in &visits {
             *crowds.entry(moment(visit)).or_default() += 1;
@@ -106,7 +107,7 @@ impl Pairs {
             if let Some(known) = self.known.get_mut(&visit.situation) {
                 known.crowds = (known.crowds.0 + crowd, known.crowds.1 + 1);
                 known.is_lengthy &= is_lengthy;
-            } else if self.rows[usize::from(visit.situation.site.deed == Deed::Enter)] < ROWS_MAX {
+            } else if self.rows[usize::from(visit.situation.site.site_kind == SiteKind::Enter)] < ROWS_MAX {
                 self.add_row(visit.situation, is_lengthy, crowd);
             }
         }
@@ -118,16 +119,16 @@ impl Pairs {
         let fitting = || self.columns.iter().enumerate().filter(|(_, column)| column.fits(&situation.site, &role));
         let columns: BTreeMap<_, _> = fitting().map(|(number, _)| (number, 0)).collect();
         if !columns.is_empty() {
-            self.ledger.meet(Row::from(&situation), fitting().map(|(_, column)| column.name.clone()).collect());
+            self.ledger.meet(PairRow::from(&situation), fitting().map(|(_, column)| column.name.clone()).collect());
             self.known.insert(situation, Known { is_lengthy, crowds: (crowd, 1), columns });
-            self.rows[usize::from(situation.site.deed == Deed::Enter)] += 1;
+            self.rows[usize::from(situation.site.site_kind == SiteKind::Enter)] += 1;
         }
     }
 
     /// The ledger has a pair only if its fault took place. One that did not also waits for the next round.
     fn count(&mut self, situation: Situation, column: usize, outcome: Option<&ActionOutcome>) {
         let has_hit = matches!(outcome, Some(ActionOutcome::Done { .. }));
-        if !(has_hit && self.ledger.add_try(Row::from(&situation), &self.columns[column].name))
+        if !(has_hit && self.ledger.add_try(PairRow::from(&situation), &self.columns[column].name))
             && let Some(known) = self.known.get_mut(&situation)
         {
             known.columns.entry(column).and_modify(|tries| *tries += 1);
@@ -137,7 +138,7 @@ impl Pairs {
     /// The tries of each column of a row, with those of other workers.
     fn tries_of(&self, situation: &Situation) -> Vec<(usize, u32)> {
         let Some(known) = self.known.get(situation) else { return Vec::new() };
-        let counted = self.ledger.rows().get(&Row::from(situation));
+        let counted = self.ledger.rows().get(&PairRow::from(situation));
         let all = |(column, own): (&usize, &u32)| {
             let counted = counted.and_then(|tries| tries.get(&self.columns[*column].name));
             (*column, own.saturating_add(*counted.unwrap_or(&0)))
@@ -175,8 +176,8 @@ fn duration_of(fault: &[Action]) -> Time {
     fault.iter().filter_map(|action| action.what.duration()).max().unwrap_or(FAILOVER)
 }
 
-fn kind_of(site: &Site) -> (Deed, bool) {
-    (site.deed, site.is_before)
+fn kind_of(site: &Site) -> (SiteKind, bool) {
+    (site.site_kind, site.is_before)
 }
 
 #[cfg(test)]

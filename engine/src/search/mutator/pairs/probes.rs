@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use scenarios::{Choice, Draw, FAILOVER};
 use sim::base::time::MILLISECOND;
 use sim::observers::outcomes::ActionOutcome;
-use sim::observers::sites::{Deed, SiteVisit, Situation};
+use sim::observers::sites::{SiteKind, SiteVisit, Situation};
 use sim::{Action, ActionKind, Plan, Time};
 
 use super::super::at;
@@ -114,7 +114,7 @@ impl Pairs {
             Scope::Risks => visit.faults == last_part,
             Scope::All => true,
             // Any long run enters some new functions.
-            Scope::Lengthy | Scope::Rare => visit.situation.site.deed != Deed::Enter,
+            Scope::Lengthy | Scope::Rare => visit.situation.site.site_kind != SiteKind::Enter,
         };
         trunk.visits.iter().filter(is_in_scope).for_each(|visit| rows.entry(visit.situation).or_default().push(*visit));
         rows.retain(|row, _| self.known.get(row).is_some_and(|known| scope != Scope::Lengthy || known.is_lengthy));

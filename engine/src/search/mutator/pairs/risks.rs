@@ -4,7 +4,7 @@
 use scenarios::roster::{admits, nodes_of, roster_of};
 use scenarios::{Choice, Draw, FAILOVER};
 use sim::base::time::MILLISECOND;
-use sim::observers::sites::{Deed, Site};
+use sim::observers::sites::{Site, SiteKind};
 use sim::plan::at_site::AtSite;
 use sim::protocol::observation::Fault;
 use sim::{Action, ActionKind, ClientId, Plan, Target, Time};
@@ -57,8 +57,8 @@ fn is_admitted(choice: &Choice, what: ActionKind) -> bool {
 
 /// How often a fault is probed at a site.
 pub(super) fn weight(column: &Column, site: &Site) -> u64 {
-    let is_of_file = matches!(site.deed, Deed::Write | Deed::Sync | Deed::Create | Deed::Change);
-    let is_send = matches!(site.deed, Deed::Stream | Deed::Message | Deed::Local);
+    let is_of_file = matches!(site.site_kind, SiteKind::Write | SiteKind::Sync | SiteKind::Create | SiteKind::Change);
+    let is_send = matches!(site.site_kind, SiteKind::Stream | SiteKind::Message | SiteKind::Local);
     match column.name.as_str() {
         "held until a power failure" => 32,
         // A cluster that survives no power failure lacks that column, and is killed instead.
@@ -67,7 +67,7 @@ pub(super) fn weight(column: &Column, site: &Site) -> u64 {
         "ENOSPC" | "short write" => 4,
         "power failure" | "power failure of all" if is_of_file || is_send => 2,
         // A serving node logs what it has just finished, which may not be durable yet.
-        "power failure" if site.deed == Deed::Line => 24,
+        "power failure" if site.site_kind == SiteKind::Line => 24,
         "kill" if is_of_file || is_send => 1,
         "isolation" | "pause" if is_send => 1,
         _ => 0,

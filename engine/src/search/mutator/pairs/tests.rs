@@ -20,7 +20,7 @@ fn choice(lacks: &[Fault]) -> Choice {
 }
 
 fn visit(name: u32, is_before: bool) -> SiteVisit {
-    let site = Site::new(Label(name), Deed::Write, is_before);
+    let site = Site::new(Label(name), SiteKind::Write, is_before);
     let at_site = AtSite { name: site.name, replica: None, count: 1, delay: 0 };
     SiteVisit { situation: Situation { site, role: Label(0) }, since: MILLISECOND, at_site, faults: 0 }
 }

@@ -41,7 +41,7 @@ struct Combination {
 
 /// The combinations that begin with one fact, or with two.
 #[derive(Clone, Default)]
-struct Row {
+struct ArchiveRow {
     /// The last facts of those that the stay with the number `stay` has reached.
     counted: Facts,
     stay: u32,
@@ -54,7 +54,7 @@ struct Row {
 struct Table {
     /// For each row, the last facts of the common combinations. Most steps have no others, and touch only this list.
     common: Vec<Facts>,
-    rows: Vec<Row>,
+    rows: Vec<ArchiveRow>,
     combinations: Vec<Combination>,
 }
 
@@ -142,7 +142,7 @@ impl Table {
 
     fn count_uncommon(&mut self, number: usize, lasts: Facts, common: u32, visit: &mut Visit<'_>) {
         if self.rows.len() <= number {
-            self.rows.resize(number + 1, Row::default());
+            self.rows.resize(number + 1, ArchiveRow::default());
             self.common.resize(number + 1, 0);
         }
         let row = &mut self.rows[number];

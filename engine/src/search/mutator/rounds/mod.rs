@@ -202,7 +202,7 @@ fn place_in_plan(plan: &Plan, action: u16) -> usize {
 }
 
 /// The plan without what follows a step, and with a last round that ends there. `None` if changed bytes have put a
-/// standing rule into it, so that its actions cannot be told from those of its case.
+/// repeating fault into it, so that its actions cannot be told from those of its case.
 fn up_to(mut plan: Plan, step: &FactsAt) -> Option<Plan> {
     let place = place_in_plan(&plan, step.action);
     plan.actions.truncate(place + 1);

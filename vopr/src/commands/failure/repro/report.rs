@@ -18,7 +18,7 @@ use engine::execute::replay::{Replay, Replayed, has_changed};
 use engine::stored::comparison::Comparison;
 use engine::stored::description;
 use engine::stored::kmb::Failure;
-use engine::stored::known::Entry;
+use engine::stored::known::KnownBug;
 use engine::systems::Engine;
 
 /// Without `--verbose`, so many differences are listed. A new runtime changes hundreds of files.
@@ -32,7 +32,7 @@ pub(super) struct Report<'a> {
     /// How today's cluster differs from the one that the file records.
     pub differences: Option<&'a [String]>,
     /// The known cause at which the run ended.
-    pub known: Option<&'a Entry>,
+    pub known: Option<&'a KnownBug>,
     /// The file that was written.
     pub file: Option<&'a Path>,
     /// Whether violations count, and not only the trace.
@@ -187,7 +187,7 @@ pub(super) fn died(
     kmb: &Failure,
     file: Option<&Path>,
     how: &str,
-    known: Option<&Entry>,
+    known: Option<&KnownBug>,
 ) -> Result<String, Error> {
     match common.format {
         Format::Json => terminal::json_line(&json!({

@@ -10,7 +10,7 @@ use engine::base::error::Error;
 use engine::base::terminal::{BAD, DOUBTFUL, GOOD, count, grouped, styled};
 use engine::base::{files, format, terminal};
 use engine::cases::cause::Cause;
-use engine::process::judge::Ended;
+use engine::process::replay_worker::Ended;
 use engine::search::regress::outcome::Compared;
 use engine::search::regress::{Basis, Counts, Difference, Kind, Rates, Regress};
 use engine::stored::kmb::Failure;

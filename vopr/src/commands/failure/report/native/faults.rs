@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use sim::base::time::SECOND;
 use sim::observers::journal::NodeStep;
 use sim::observers::outcomes::ActionOutcome;
-use sim::observers::sites::{Deed, Site};
+use sim::observers::sites::{Site, SiteKind};
 use sim::plan::at_site::AtSite;
 use sim::plan::label::Label;
 use sim::{Action, ActionKind, Observation, ReplicaId, Seen, Target, Time, Trigger, When};
@@ -88,7 +88,7 @@ fn translate(run: &Run<'_>, action: &Action, mut begins: Moment, target: Replica
             on_target(match named {
                 ActionKind::HoldThread { .. } => "hold thread",
                 ActionKind::NoSpace { .. } => "fill disk for a call",
-                _ if hit.site.deed == Deed::Sync => "fail device",
+                _ if hit.site.site_kind == SiteKind::Sync => "fail device",
                 // Other calls do not wait for the device, and the script makes no error up.
                 _ => return Err(Gap),
             })
@@ -116,7 +116,7 @@ fn translate(run: &Run<'_>, action: &Action, mut begins: Moment, target: Replica
             what => of_network(what, target, nodes)?,
         },
     };
-    if visit.is_some_and(|visit| visit.site.deed == Deed::Enter || visit.name.text().is_none()) {
+    if visit.is_some_and(|visit| visit.site.site_kind == SiteKind::Enter || visit.name.text().is_none()) {
         return Err(Gap);
     }
     let span = action.what.duration().filter(|_| keys.get("keep_power").is_none());
@@ -187,13 +187,15 @@ fn trigger(run: &Run<'_>, when: When, (at, event): Moment) -> Option<Visit> {
         return Some(Visit { name, ..visit });
     }
     let When::After { watch, delay, .. } = when else { return None };
-    let deeds: &[Deed] = match watch {
-        Trigger::Wrote => &[Deed::Write, Deed::Create, Deed::Change],
-        Trigger::Synced => &[Deed::Sync],
-        Trigger::Renamed => &[Deed::Change],
+    let site_kinds: &[SiteKind] = match watch {
+        Trigger::Wrote => &[SiteKind::Write, SiteKind::Create, SiteKind::Change],
+        Trigger::Synced => &[SiteKind::Sync],
+        Trigger::Renamed => &[SiteKind::Change],
         _ => return None,
     };
-    earlier.find(|it| it.moment.0.saturating_add(delay) == at && !it.site.is_before && deeds.contains(&it.site.deed))
+    earlier.find(|it| {
+        it.moment.0.saturating_add(delay) == at && !it.site.is_before && site_kinds.contains(&it.site.site_kind)
+    })
 }
 
 /// The call that a fault of "the next call" has hit.
@@ -203,10 +205,10 @@ fn hit_by(
     trigger: Option<Visit>,
     (begins, node): (Moment, ReplicaId),
 ) -> Option<Visit> {
-    let fits = |Site { deed, is_before, .. }: Site| match fault {
+    let fits = |Site { site_kind, is_before, .. }: Site| match fault {
         ActionKind::HoldThread { .. } => true,
-        ActionKind::NoSpace { .. } => is_before && matches!(deed, Deed::Write | Deed::Create),
-        _ => is_before && matches!(deed, Deed::Write | Deed::Sync | Deed::Create | Deed::Change),
+        ActionKind::NoSpace { .. } => is_before && matches!(site_kind, SiteKind::Write | SiteKind::Create),
+        _ => is_before && matches!(site_kind, SiteKind::Write | SiteKind::Sync | SiteKind::Create | SiteKind::Change),
     };
     let later = visits(run).filter(|it| it.moment >= begins && it.site.is_before);
     trigger.filter(|it| it.moment.0 == begins.0).into_iter().chain(later).find(|it| it.node == node && fits(it.site))

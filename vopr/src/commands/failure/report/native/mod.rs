@@ -60,9 +60,9 @@ impl Run<'_> {
     }
 
     /// A request of each kind that has not succeeded since the faults ended, or the last final read that has not.
-    fn owed(&self) -> Vec<Value> {
+    fn guaranteed(&self) -> Vec<Value> {
         let since = self.healed().map_or(Time::MAX, |(at, _)| at);
-        let (served, mut owed): (Vec<_>, Vec<_>) =
+        let (served, mut guaranteed): (Vec<_>, Vec<_>) =
             self.calls().iter().rev().filter(|call| call.invoked.at >= since).partition(|call| call.outcome == "ok");
         let description = self.engine.system().description();
         let needs_each = description.is_some_and(|it| it.clients().need_each_node());
@@ -70,8 +70,8 @@ impl Run<'_> {
             (call.jepsen.0, call.is_final.then_some(call.key), call.node.filter(|_| call.is_final && needs_each))
         };
         let mut known: std::collections::BTreeSet<_> = served.into_iter().map(kind).collect();
-        owed.retain(|call| known.insert(kind(call)));
-        owed.into_iter().map(|call| json!({ "request": call.request, "node": kind(call).2 })).collect()
+        guaranteed.retain(|call| known.insert(kind(call)));
+        guaranteed.into_iter().map(|call| json!({ "request": call.request, "node": kind(call).2 })).collect()
     }
 }
 
@@ -135,8 +135,8 @@ fn plan(case: &Case, engine: &Engine, violation: &Violation) -> Result<Value, Ve
     let (faults, mut gaps) = faults::of(&run);
     let Violation { invariant, rule, seen, .. } = violation;
     let is_stall = *invariant == LIVENESS && rule.contains("not answered");
-    let owed = if is_stall { run.owed() } else { Vec::new() };
-    if owed.is_empty() && *invariant != NO_PANIC && description.clients().invariant() != Some(invariant) {
+    let guaranteed = if is_stall { run.guaranteed() } else { Vec::new() };
+    if guaranteed.is_empty() && *invariant != NO_PANIC && description.clients().invariant() != Some(invariant) {
         gaps.push(format!("the check `{invariant}: {rule}`"));
     }
     if case.steps.is_some() {
@@ -163,7 +163,7 @@ fn plan(case: &Case, engine: &Engine, violation: &Violation) -> Result<Value, Ve
         "leader": description.first_leader(machines).ok().flatten(),
         "restart_after": run.seconds(100 * MILLISECOND),
         "faults": faults,
-        "owed": owed,
+        "owed": guaranteed,
         "steps": steps,
     }))
 }

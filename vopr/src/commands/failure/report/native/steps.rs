@@ -12,7 +12,7 @@ use super::{Moment, Run, items};
 
 /// Calls and faults are named by their indices. Within one event, the steps come in the order of the variants.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Step {
+enum NativeStep {
     End(usize),
     Heal,
     Start(ReplicaId),
@@ -44,16 +44,16 @@ pub(super) fn of(run: &Run<'_>, mut faults: Vec<Fault>, is_stall: bool) -> (Vec<
         last = moment.0;
         let at = run.seconds(last);
         written.push(match step {
-            Step::Visit(..) => continue,
-            Step::Heal => json!({ "at": at, "do": "heal" }),
-            Step::Start(node) => json!({ "at": at, "do": "start", "node": node }),
-            Step::Reply(call) => json!({ "at": at, "do": "await reply", "call": call }),
-            Step::End(fault) => json!({ "at": at, "do": "end", "fault": fault + 1 }),
-            Step::Begin(fault) => {
+            NativeStep::Visit(..) => continue,
+            NativeStep::Heal => json!({ "at": at, "do": "heal" }),
+            NativeStep::Start(node) => json!({ "at": at, "do": "start", "node": node }),
+            NativeStep::Reply(call) => json!({ "at": at, "do": "await reply", "call": call }),
+            NativeStep::End(fault) => json!({ "at": at, "do": "end", "fault": fault + 1 }),
+            NativeStep::Begin(fault) => {
                 let kind = if faults[fault].visit.is_some() { "await fault" } else { "inject" };
                 json!({ "at": at, "do": kind, "fault": fault + 1 })
             }
-            Step::Send(index, node) => {
+            NativeStep::Send(index, node) => {
                 let call = &run.calls()[index];
                 let mut request = call.request.clone();
                 if let Some((_, &size @ 1..)) = sizes.range(..moment).next_back() {
@@ -78,7 +78,7 @@ fn sizes(run: &Run<'_>) -> BTreeMap<Moment, u32> {
     sizes.chain(run.healed().map(|healed| (healed, 0))).collect()
 }
 
-fn in_order(run: &Run<'_>, faults: &[Fault]) -> Vec<(Moment, Step)> {
+fn in_order(run: &Run<'_>, faults: &[Fault]) -> Vec<(Moment, NativeStep)> {
     let (mut steps, mut calls) = (Vec::new(), BTreeMap::new());
     for seen in run.engine.recorded() {
         let node = seen.who.replica().filter(|node| node.index() < items(&run.cluster["nodes"]).len());
@@ -86,30 +86,32 @@ fn in_order(run: &Run<'_>, faults: &[Fault]) -> Vec<(Moment, Step)> {
             (Observation::Invoked { client, session, number, .. }, _) => {
                 calls.insert((client, session, number), calls.len());
             }
-            (Observation::Restarted, Some(node)) => steps.push(((seen.at, seen.event), Step::Start(node))),
-            (Observation::Healed, _) => steps.push(((seen.at, seen.event), Step::Heal)),
+            (Observation::Restarted, Some(node)) => steps.push(((seen.at, seen.event), NativeStep::Start(node))),
+            (Observation::Healed, _) => steps.push(((seen.at, seen.event), NativeStep::Heal)),
             _ => {}
         }
     }
     let mut sent = BTreeMap::new();
     for (place, &(moment, node, step)) in run.engine.journal().iter().enumerate() {
         let step = match step {
-            NodeStep::Visited(site) => Some(Step::Visit(place, node, site)),
+            NodeStep::Visited(site) => Some(NativeStep::Visit(place, node, site)),
             NodeStep::Asked(client, session, number) => {
                 let call = calls.remove_entry(&(client, session, number));
                 sent.extend(call);
-                call.map(|(_, call)| Step::Send(call, node))
+                call.map(|(_, call)| NativeStep::Send(call, node))
             }
-            NodeStep::Replied(client, session, number) => sent.remove(&(client, session, number)).map(Step::Reply),
+            NodeStep::Replied(client, session, number) => {
+                sent.remove(&(client, session, number)).map(NativeStep::Reply)
+            }
             _ => None,
         };
         steps.extend(step.map(|step| (moment, step)));
     }
     let over = run.healed().map(|(at, _)| at).or(run.engine.recorded().last().map(|seen| seen.at));
     for (index, fault) in faults.iter().enumerate() {
-        steps.push((fault.begins, Step::Begin(index)));
+        steps.push((fault.begins, NativeStep::Begin(index)));
         let ends = fault.ends.filter(|ends| Some(*ends) < over);
-        steps.extend(ends.map(|ends| ((ends.max(fault.begins.0 + 1), 0), Step::End(index))));
+        steps.extend(ends.map(|ends| ((ends.max(fault.begins.0 + 1), 0), NativeStep::End(index))));
     }
     steps.sort_unstable();
     steps
@@ -119,18 +121,20 @@ fn in_order(run: &Run<'_>, faults: &[Fault]) -> Vec<(Moment, Step)> {
 ///
 /// Real servers batch their work differently, so the count has to be small. It begins at the last fault or start, or later
 /// at a moment without a request in flight. Of equal moments the first is best, since a real server may come early.
-fn place_to_arm(steps: &[(Moment, Step)], visit: &Visit) -> (usize, usize) {
-    let replied: BTreeSet<_> = steps.iter().map(|(_, step)| *step).filter(|it| matches!(it, Step::Reply(_))).collect();
+fn place_to_arm(steps: &[(Moment, NativeStep)], visit: &Visit) -> (usize, usize) {
+    let replied: BTreeSet<_> =
+        steps.iter().map(|(_, step)| *step).filter(|it| matches!(it, NativeStep::Reply(_))).collect();
     let (mut best, mut count, mut in_flight) = (0, 1, 0_usize);
     for (place, (_, step)) in steps.iter().enumerate() {
         match *step {
-            Step::Visit(own, ..) if own == visit.place => break,
-            Step::Visit(_, node, site) => count += usize::from(node == visit.node && site.is_named(visit.name)),
-            Step::Send(call, _) => in_flight += usize::from(replied.contains(&Step::Reply(call))),
-            Step::Reply(_) => in_flight -= 1,
+            NativeStep::Visit(own, ..) if own == visit.place => break,
+            NativeStep::Visit(_, node, site) => count += usize::from(node == visit.node && site.is_named(visit.name)),
+            NativeStep::Send(call, _) => in_flight += usize::from(replied.contains(&NativeStep::Reply(call))),
+            NativeStep::Reply(_) => in_flight -= 1,
             _ => {}
         }
-        if matches!(step, Step::Begin(_)) || *step == Step::Start(visit.node) || in_flight == 0 && count > 1 {
+        if matches!(step, NativeStep::Begin(_)) || *step == NativeStep::Start(visit.node) || in_flight == 0 && count > 1
+        {
             (best, count) = (place + 1, 1);
         }
     }

@@ -1,13 +1,13 @@
 //! What the clients of a workload demand in each phase. While replicas stay away, each operation that has worked so far
 //! has to work again at the others.
 
-use super::Callers;
+use super::WorkloadClients;
 use crate::base::ids::{ClientId, ReplicaSet};
 use crate::history::proof::after;
 use crate::recovery::phase::RunPhase;
 use crate::recovery::service::{Missing, Moment, Service, Shortfall};
 
-impl Service for Callers {
+impl Service for WorkloadClients {
     fn begin(&mut self, moment: &Moment) {
         match moment.phase {
             RunPhase::Failover { away } => self.avoid(away),
@@ -20,9 +20,12 @@ impl Service for Callers {
 
     fn missing(&self, moment: &Moment) -> Option<Missing> {
         self.recorder()?;
-        let keeps_failing = !self.owed.is_empty() && moment.overdue_since.is_some_and(|at| self.owed_since <= at);
+        let keeps_failing =
+            !self.guaranteed.is_empty() && moment.overdue_since.is_some_and(|at| self.guaranteed_since <= at);
         match moment.phase {
-            RunPhase::Failover { .. } => (!self.owed.is_empty() || self.served.is_empty()).then_some(Missing::Service),
+            RunPhase::Failover { .. } => {
+                (!self.guaranteed.is_empty() || self.served.is_empty()).then_some(Missing::Service)
+            }
             RunPhase::ServiceCheck => self.proof.as_ref()?.next.map(|_| Missing::Work),
             _ if self.finished() => None,
             RunPhase::Heal if keeps_failing => Some(Missing::Service),
@@ -33,15 +36,20 @@ impl Service for Callers {
     fn shortfall(&self, moment: &Moment) -> Shortfall {
         let Some(recorder) = self.recorder() else { return Shortfall::Harmless };
         let since = if moment.phase.is_failover() { "" } else { " since the faults ended" };
-        let owed = self
-            .owed
+        let guaranteed = self
+            .guaranteed
             .values()
             .map(|call| format!("no operation like `{}` has succeeded{since}", recorder.describe(*call)));
         let waiting = self.all.iter().filter_map(|client| Some((client.waiting.as_ref()?.call, client.node)));
         let waiting = waiting.map(|(call, node)| format!("`{}` at {node} has not succeeded", recorder.describe(call)));
         let queued = self.reads.iter().map(|read| format!("a final read at {} has not succeeded", read.node));
         let of_failover = moment.phase.is_failover().then(|| "new requests have no reply".into());
-        owed.chain(waiting).chain(queued).chain(of_failover).next().map_or(Shortfall::Harmless, Shortfall::Unanswered)
+        guaranteed
+            .chain(waiting)
+            .chain(queued)
+            .chain(of_failover)
+            .next()
+            .map_or(Shortfall::Harmless, Shortfall::Unanswered)
     }
 
     fn has_asked(&self) -> bool {
@@ -49,12 +57,12 @@ impl Service for Callers {
     }
 }
 
-impl Callers {
+impl WorkloadClients {
     /// From now on, the clients ask only the other nodes.
     fn avoid(&mut self, away: ReplicaSet) {
         self.ask_all_nodes();
         self.heal();
-        self.owed.clone_from(&self.worked);
+        self.guaranteed.clone_from(&self.worked);
         self.avoided = Some(self.settings.nodes.and(away)).filter(|away| *away != self.settings.nodes);
         self.settings.nodes = self.settings.nodes.without(self.avoided.unwrap_or_default());
         for id in (0..self.count()).map(ClientId) {
@@ -73,13 +81,13 @@ impl Callers {
 
     /// Whether the calls are those of the failover phase, which take no pause and are no part of a client's share.
     pub(super) fn is_probing(&self) -> bool {
-        self.avoided.is_some() && !self.owed.is_empty()
+        self.avoided.is_some() && !self.guaranteed.is_empty()
     }
 
     /// The other nodes return. What was served without them says nothing about the cluster with them.
     fn ask_all_nodes(&mut self) {
         self.settings.nodes = self.settings.nodes.or(self.avoided.take().unwrap_or_default());
-        (self.served, self.owed, self.serving, self.last_served) = Default::default();
+        (self.served, self.guaranteed, self.serving, self.last_served) = Default::default();
         self.all.iter_mut().filter_map(|client| client.waiting.as_mut()).for_each(|it| it.phase = RunPhase::Faults);
     }
 }

@@ -102,7 +102,7 @@ struct Client {
 
 /// The clients of a run, with its history.
 #[derive(Clone)]
-pub(crate) struct Callers {
+pub(crate) struct WorkloadClients {
     pub settings: Clients,
     timing: spec::Workload,
     all: Vec<Client>,
@@ -116,9 +116,9 @@ pub(crate) struct Callers {
     pub tells_keys_apart: bool,
     /// The operations that have succeeded since the faults, and those that have only failed, with the last such call.
     served: BTreeSet<Class>,
-    owed: BTreeMap<Class, usize>,
+    guaranteed: BTreeMap<Class, usize>,
     /// Since when some kind has been owed without a break.
-    owed_since: Time,
+    guaranteed_since: Time,
     /// The kinds that have succeeded at any time, each with such a call.
     worked: BTreeMap<Class, usize>,
     /// In the failover phase, the nodes that are taken out of the settings.
@@ -137,7 +137,7 @@ pub(crate) struct Callers {
     pub silent_until: Time,
 }
 
-impl Callers {
+impl WorkloadClients {
     pub fn new(mut settings: Clients, config: &Config, keys: &Keys) -> Self {
         let all_nodes = ReplicaSet::first(config.cluster.replicas);
         settings.nodes = Some(settings.nodes.and(all_nodes)).filter(|nodes| !nodes.is_empty()).unwrap_or(all_nodes);
@@ -152,10 +152,10 @@ impl Callers {
             unasked: requests / processes + u32::from(process < requests % processes),
             ..Client::default()
         };
-        let (all, (served, owed, reads)) = ((0..processes).map(client).collect(), Default::default());
+        let (all, (served, guaranteed, reads)) = ((0..processes).map(client).collect(), Default::default());
         let (phase, is_stopped, succeeded, calm) = (RunPhase::Faults, false, 0, None);
         let (load, silent_until) = Default::default();
-        Callers {
+        WorkloadClients {
             settings,
             timing,
             all,
@@ -165,8 +165,8 @@ impl Callers {
             is_stopped,
             tells_keys_apart: false,
             served,
-            owed,
-            owed_since: 0,
+            guaranteed,
+            guaranteed_since: 0,
             worked: BTreeMap::new(),
             avoided: None,
             reads,
@@ -190,7 +190,7 @@ impl Callers {
     }
 
     fn has_work(&self, client: &Client) -> bool {
-        client.unasked > 0 || client.load > 0 || !self.owed.is_empty() || !self.reads.is_empty()
+        client.unasked > 0 || client.load > 0 || !self.guaranteed.is_empty() || !self.reads.is_empty()
     }
 
     /// Schedules the next call of a client, if it is idle and has work. Returns the time of that call.
@@ -249,7 +249,7 @@ impl Callers {
         let is_probing = self.is_probing();
         let (client, recorder) = (&mut self.all[id.index()], self.settings.recorder.as_mut()?);
         let (is_load, is_own_share) = (client.load > 0, client.unasked > 0 && !is_probing);
-        if !is_load && !is_own_share && self.owed.is_empty() {
+        if !is_load && !is_own_share && self.guaranteed.is_empty() {
             return None;
         }
         *if is_load { &mut client.load } else { &mut client.unasked } -= u32::from(is_load || is_own_share);
@@ -263,12 +263,12 @@ impl Callers {
             turn.feed = is_own_share.then_some((&mut *feed, Pin { client: id, node: client.node, at: now }));
             let (chosen, footprint) = recorder.generate(&mut turn);
             let fits = if is_load { left == 0 || !avoided.contains(&footprint.kind) } else { is_own_share };
-            if fits || self.owed.contains_key(&Class::of(footprint, self.tells_keys_apart)) {
+            if fits || self.guaranteed.contains_key(&Class::of(footprint, self.tells_keys_apart)) {
                 return Some(chosen);
             }
         }
         // The workload no longer asks for such operations.
-        self.owed.clear();
+        self.guaranteed.clear();
         None
     }
 
@@ -354,12 +354,12 @@ impl Callers {
                 self.last_served = Some((id, node));
             }
             self.served.insert(class);
-            self.owed.remove(&class);
+            self.guaranteed.remove(&class);
         } else if phase.is_recovery() && !self.served.contains(&class) {
-            if self.owed.is_empty() {
-                self.owed_since = now.0;
+            if self.guaranteed.is_empty() {
+                self.guaranteed_since = now.0;
             }
-            self.owed.insert(class, call);
+            self.guaranteed.insert(class, call);
         } else if let Some(proof) = &mut self.proof {
             proof.failed = Some(call);
         }

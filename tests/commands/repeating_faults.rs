@@ -1,4 +1,4 @@
-//! Standing rules and drawn settings in the inputs of a fuzzer.
+//! Repeating faults and drawn settings in the inputs of a fuzzer.
 
 use scenarios::{Scenario, ScenarioType};
 use sim::base::time::{MILLISECOND, SECOND};

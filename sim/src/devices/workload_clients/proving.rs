@@ -1,6 +1,6 @@
 //! When the calls of [the proof](crate::history::proof) are made, and what is reported if it runs out of time.
 
-use super::Callers;
+use super::WorkloadClients;
 use crate::base::ids::{ClientId, ReplicaSet};
 use crate::base::time::Time;
 use crate::history::Witness;
@@ -40,7 +40,7 @@ pub(crate) enum Unproven {
     GaveUp(String),
 }
 
-impl Callers {
+impl WorkloadClients {
     /// The final reads have found nothing. The nodes `lasting` have a fault for good.
     pub fn begin_proof(&mut self, bound: Time, lasting: ReplicaSet) {
         let Some(recorder) = &mut self.settings.recorder else { return };

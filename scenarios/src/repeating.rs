@@ -1,4 +1,4 @@
-//! Standing rules: a record of an input that stands for one fault or lie many times.
+//! Repeating faults: a record of an input that stands for one fault or lie many times.
 //!
 //! Many bugs need the same step three times in a row, which single random actions hardly ever do. A rule becomes single actions
 //! when the case is built, so failure files and the minimizer know nothing of rules. Inputs are kept for years, so neither the

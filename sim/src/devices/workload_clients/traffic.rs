@@ -1,6 +1,6 @@
 //! Traffic beyond the clients' shares: more clients, a rush at one node, and a load of many writes.
 
-use super::{Callers, Client, nth};
+use super::{Client, WorkloadClients, nth};
 use crate::base::ids::{CLIENTS_MAX, ClientId, ReplicaId};
 use crate::base::random::{Domain, Keys, below};
 
@@ -24,7 +24,7 @@ impl Load {
     }
 }
 
-impl Callers {
+impl WorkloadClients {
     pub fn count(&self) -> u16 {
         self.timing.clients
     }
@@ -88,16 +88,19 @@ mod tests {
     use crate::workloads::Set;
 
     /// Lets the clients ask until they have finished. Returns their requests.
-    fn requests(callers: &mut Callers, keys: &Keys) -> Vec<Value> {
+    fn requests(workload_clients: &mut WorkloadClients, keys: &Keys) -> Vec<Value> {
         let mut all = Vec::new();
-        while !callers.finished() {
-            for id in (0..callers.count()).map(ClientId) {
-                let Some(at) = callers.think(keys, 0, id) else { continue };
-                let request: Value =
-                    callers.ask(keys, (at, 0), id, &mut crate::base::steps::StepFeed::default()).unwrap().2.operation();
+        while !workload_clients.finished() {
+            for id in (0..workload_clients.count()).map(ClientId) {
+                let Some(at) = workload_clients.think(keys, 0, id) else { continue };
+                let request: Value = workload_clients
+                    .ask(keys, (at, 0), id, &mut crate::base::steps::StepFeed::default())
+                    .unwrap()
+                    .2
+                    .operation();
                 let reply =
                     serde_json::json!({ "type": format!("{}_ok", request["type"].as_str().unwrap()), "value": [] });
-                callers.end(keys, (at, 0), (id, None), End::Ok(&reply));
+                workload_clients.end(keys, (at, 0), (id, None), End::Ok(&reply));
                 all.push(request);
             }
         }
@@ -107,11 +110,11 @@ mod tests {
     #[test]
     fn a_load_has_few_reads_and_added_clients_repeat_no_value() {
         let keys = Keys::new(1);
-        let mut callers = Callers::new(Clients::of(Set::strong()), &Config::default(), &keys);
-        let mut all = requests(&mut callers, &keys);
-        callers.grow(16);
-        callers.load(5_000);
-        all.extend(requests(&mut callers, &keys));
+        let mut workload_clients = WorkloadClients::new(Clients::of(Set::strong()), &Config::default(), &keys);
+        let mut all = requests(&mut workload_clients, &keys);
+        workload_clients.grow(16);
+        workload_clients.load(5_000);
+        all.extend(requests(&mut workload_clients, &keys));
         let elements: Vec<_> = all.iter().filter_map(|request| request["element"].as_u64()).collect();
         assert_eq!(all.len(), 5_040);
         assert!((4_800..5_000).contains(&elements.len()), "{}", elements.len());
@@ -121,9 +124,9 @@ mod tests {
     #[test]
     fn large_replies_end_a_load() {
         let keys = Keys::new(1);
-        let mut callers = Callers::new(Clients::of(Set::strong()), &Config::default(), &keys);
-        callers.load(5_000);
-        callers.count_reply(REPLY_BYTES_MAX + 1);
-        assert_eq!(requests(&mut callers, &keys).len(), 40);
+        let mut workload_clients = WorkloadClients::new(Clients::of(Set::strong()), &Config::default(), &keys);
+        workload_clients.load(5_000);
+        workload_clients.count_reply(REPLY_BYTES_MAX + 1);
+        assert_eq!(requests(&mut workload_clients, &keys).len(), 40);
     }
 }

@@ -4,7 +4,7 @@
 
 use std::ops::Range;
 
-use super::Callers;
+use super::WorkloadClients;
 use crate::base::ids::ClientId;
 use crate::base::steps::StepFeed;
 use crate::base::time::Time;
@@ -13,8 +13,8 @@ use crate::recovery::phase::RunPhase;
 /// The number of a client's first turn after its last step.
 const STEPLESS_TURN: u64 = 1 << 32;
 
-impl Callers {
-    /// Takes the place of [`Callers::think`] for what is `left` of the time of the faults.
+impl WorkloadClients {
+    /// Takes the place of [`WorkloadClients::think`] for what is `left` of the time of the faults.
     pub fn wait_for_pin(&mut self, id: ClientId, feed: &StepFeed, left: Range<Time>) -> Option<Time> {
         let (client, pin) = (&mut self.all[id.index()], feed.next_of(id).and_then(|step| step.pin));
         if pin.is_none() {

@@ -1,4 +1,4 @@
-//! What the rehearsals of a cluster have shown.
+//! What the dry runs of a cluster have shown.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
@@ -24,9 +24,9 @@ pub(crate) struct SetupEnd {
 
 /// Those that a process has made.
 #[derive(Debug, Default)]
-pub(crate) struct Rehearsals {
+pub(crate) struct DryRuns {
     /// Without and with phases.
-    pub first: [OnceLock<Result<Rehearsal, String>>; 2],
+    pub first: [OnceLock<Result<DryRun, String>>; 2],
     /// The speed of a paced case, likewise.
     pub speeds: [OnceLock<u8>; 2],
     /// The work of a second attempt on the same cluster, if that passes.
@@ -35,10 +35,10 @@ pub(crate) struct Rehearsals {
     repeatable: Mutex<BTreeMap<&'static str, bool>>,
 }
 
-/// What a command passes on to its workers. A failed rehearsal ends the command.
-type Passed = ([Option<Rehearsal>; 2], [Option<u8>; 2], Option<Result<Work, ()>>, [Option<Habits>; DRY_RUNS]);
+/// What a command passes on to its workers. A failed dry run ends the command.
+type Passed = ([Option<DryRun>; 2], [Option<u8>; 2], Option<Result<Work, ()>>, [Option<Habits>; DRY_RUNS]);
 
-impl Rehearsals {
+impl DryRuns {
     /// For the commands of `[admin]` that have had their dry run, whether they succeed again and again on each node.
     pub fn repeatable(&self) -> MutexGuard<'_, BTreeMap<&'static str, bool>> {
         self.repeatable.lock().unwrap_or_else(PoisonError::into_inner)
@@ -69,7 +69,7 @@ impl Rehearsals {
 
 /// Its times count from the end of the set-up.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
-pub(crate) struct Rehearsal {
+pub(crate) struct DryRun {
     pub setup_end: SetupEnd,
     /// How long the servers took to start.
     pub startup: Time,

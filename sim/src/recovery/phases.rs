@@ -62,7 +62,7 @@ pub(crate) struct Extension {
 }
 
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Course {
+pub(crate) struct Phases {
     phase: RunPhase,
     since: Time,
     healed_at: Time,
@@ -77,7 +77,7 @@ pub(crate) struct Course {
     closed_at: Option<Time>,
 }
 
-impl Course {
+impl Phases {
     pub fn phase(&self) -> RunPhase {
         self.phase
     }
@@ -119,7 +119,7 @@ impl Course {
         self.limits = limits;
     }
 
-    /// Begins the next phase. It keeps the deadline of the last one until [`Course::set_deadline`].
+    /// Begins the next phase. It keeps the deadline of the last one until [`Phases::set_deadline`].
     pub fn enter(&mut self, next: RunPhase, now: Time) {
         assert!(self.phase.may_precede(next), "{next:?} does not follow {:?}", self.phase);
         if self.phase == RunPhase::Faults || self.phase.is_failover() {
@@ -209,19 +209,19 @@ mod tests {
     const NO_MEMBER: Open = Open { lacks_member: true, ..WORK };
 
     /// A heal phase that begins at 0, and has a base time of 100.
-    fn healing(is_stated: bool) -> Course {
-        let mut course = Course::default();
-        course.set_limits(Limits { base: 100, is_stated, confirmation: 0, notice: 5 });
-        course.enter(RunPhase::Heal, 0);
-        course.set_deadline(course.usual_deadline(0));
-        course
+    fn healing(is_stated: bool) -> Phases {
+        let mut phases = Phases::default();
+        phases.set_limits(Limits { base: 100, is_stated, confirmation: 0, notice: 5 });
+        phases.enter(RunPhase::Heal, 0);
+        phases.set_deadline(phases.usual_deadline(0));
+        phases
     }
 
     /// Each extension until the stall, with the time at which it was granted.
-    fn extensions(mut course: Course, open: Open, wanted: &[(Reason, Time)]) -> Vec<(Time, Reason, Option<Lateness>)> {
+    fn extensions(mut phases: Phases, open: Open, wanted: &[(Reason, Time)]) -> Vec<(Time, Reason, Option<Lateness>)> {
         let next = || {
-            let now = course.end()?;
-            course.extend(now, open, wanted).map(|it| (now, it.reason, it.lateness))
+            let now = phases.end()?;
+            phases.extend(now, open, wanted).map(|it| (now, it.reason, it.lateness))
         };
         std::iter::from_fn(next).collect()
     }
@@ -245,31 +245,31 @@ mod tests {
 
     #[test]
     fn each_phase_gets_the_allowances_and_the_confirmation() {
-        let mut course = Course::default();
-        course.allow(Reason::Load, 7);
-        assert!(!course.is_due(Time::MAX), "the faults have no deadline");
-        course.set_limits(Limits { base: 100, confirmation: 800, ..Limits::default() });
+        let mut phases = Phases::default();
+        phases.allow(Reason::Load, 7);
+        assert!(!phases.is_due(Time::MAX), "the faults have no deadline");
+        phases.set_limits(Limits { base: 100, confirmation: 800, ..Limits::default() });
         for (phase, now) in [(AWAY, 10), (RunPhase::Heal, 50)] {
-            course.enter(phase, now);
-            assert_eq!((course.set_deadline(course.usual_deadline(now)), course.since()), (now + 907, now));
+            phases.enter(phase, now);
+            assert_eq!((phases.set_deadline(phases.usual_deadline(now)), phases.since()), (now + 907, now));
         }
-        assert_eq!([956, 957].map(|now| course.is_due(now)), [false, true]);
+        assert_eq!([956, 957].map(|now| phases.is_due(now)), [false, true]);
     }
 
     #[test]
     fn a_phase_without_a_new_deadline_has_what_is_left_of_the_last_one() {
-        let mut course = healing(true);
-        course.enter(RunPhase::Calm, 30);
-        assert_eq!((course.time_left(40), course.since(), course.healed_at()), (60, 30, 0));
+        let mut phases = healing(true);
+        phases.enter(RunPhase::Calm, 30);
+        assert_eq!((phases.time_left(40), phases.since(), phases.healed_at()), (60, 30, 0));
     }
 
     #[test]
     fn the_wait_for_a_quorum_counts_as_time_after_the_faults_but_a_failover_does_not() {
         for (phase, healed_at) in [(RunPhase::AwaitQuorum, 10), (AWAY, 70)] {
-            let mut course = Course::default();
-            course.enter(phase, 10);
-            course.enter(RunPhase::Heal, 70);
-            assert_eq!(course.healed_at(), healed_at);
+            let mut phases = Phases::default();
+            phases.enter(phase, 10);
+            phases.enter(RunPhase::Heal, 70);
+            assert_eq!(phases.healed_at(), healed_at);
         }
     }
 
@@ -309,27 +309,27 @@ mod tests {
         let failed = Open { of_clients: Some(Missing::LastAttempt), lacks_member: false };
         assert_eq!(extensions(healing(false), failed, &[(Reason::Timer, 9)]), []);
         assert_eq!(extensions(healing(false), Open::default(), &[(Reason::Timer, 9)]), []);
-        let mut course = healing(false);
-        course.close(20);
-        assert!(course.is_due(20));
-        assert_eq!(extensions(course, WORK, &[(Reason::Timer, 9)]), []);
+        let mut phases = healing(false);
+        phases.close(20);
+        assert!(phases.is_due(20));
+        assert_eq!(extensions(phases, WORK, &[(Reason::Timer, 9)]), []);
     }
 
     #[test]
     fn a_system_is_overdue_until_it_gets_a_new_deadline() {
-        let mut course = healing(true);
-        course.extend(100, OUTAGE, &[]);
-        assert_eq!((course.overdue_since(), course.time_left(101)), (Some(100), 0));
-        course.set_deadline(course.usual_deadline(102));
-        assert_eq!((course.overdue_since(), course.time_left(103)), (None, 99));
+        let mut phases = healing(true);
+        phases.extend(100, OUTAGE, &[]);
+        assert_eq!((phases.overdue_since(), phases.time_left(101)), (Some(100), 0));
+        phases.set_deadline(phases.usual_deadline(102));
+        assert_eq!((phases.overdue_since(), phases.time_left(103)), (None, 99));
     }
 
     #[test]
     fn a_backlog_moves_the_end_again_and_again() {
-        let mut course = healing(false);
-        course.await_backlog(110);
-        course.await_backlog(130);
-        assert_eq!(course.end(), Some(130));
+        let mut phases = healing(false);
+        phases.await_backlog(110);
+        phases.await_backlog(130);
+        assert_eq!(phases.end(), Some(130));
     }
 
     #[test]

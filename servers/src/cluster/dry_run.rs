@@ -7,7 +7,7 @@ use sim::base::time::SECOND;
 use sim::base::words::time;
 use sim::{ReplicaSet, Time};
 
-use super::file::{Cluster, DRY_RUNS, Habits, Rehearsal, SetupEnd, Work};
+use super::file::{Cluster, DRY_RUNS, DryRun, Habits, SetupEnd, Work};
 use super::node::{Event, Purpose};
 use super::setup::{Answer, RETRY, Setup};
 use super::shared::Shared;
@@ -28,9 +28,9 @@ const AFTERMATH: Time = SECOND;
 
 /// # Errors
 /// What is wrong with the set-up or the test.
-pub(super) fn of(cluster: &'static Cluster, has_phases: bool) -> Result<&'static Rehearsal, String> {
-    let first = &cluster.rehearsals.first[usize::from(has_phases)];
-    first.get_or_init(|| rehearse(cluster, has_phases.then(SetupEnd::default))).as_ref().map_err(Clone::clone)
+pub(super) fn of(cluster: &'static Cluster, has_phases: bool) -> Result<&'static DryRun, String> {
+    let first = &cluster.dry_runs.first[usize::from(has_phases)];
+    first.get_or_init(|| do_dry_run(cluster, has_phases.then(SetupEnd::default))).as_ref().map_err(Clone::clone)
 }
 
 fn set_up(cluster: &'static Cluster, end: Option<SetupEnd>) -> Result<Setup, String> {
@@ -45,7 +45,7 @@ fn set_up_servers(cluster: &'static Cluster, end: Option<SetupEnd>) -> Result<Se
     Setup::run(&shared, nodes, nodes + u8::from(cluster.keys.has_driver()), false)
 }
 
-fn rehearse(cluster: &'static Cluster, end: Option<SetupEnd>) -> Result<Rehearsal, String> {
+fn do_dry_run(cluster: &'static Cluster, end: Option<SetupEnd>) -> Result<DryRun, String> {
     let _pinned = Pinned::anywhere();
     let mut setup = set_up(cluster, end)?;
     let begin = setup.stage.now;
@@ -77,16 +77,16 @@ fn rehearse(cluster: &'static Cluster, end: Option<SetupEnd>) -> Result<Rehearsa
     let of_server = end.is_some_and(|end| end.of_server);
     if end.is_some() && !of_server && seen.server_complete > Some(begin) {
         let startup = begin;
-        return Ok(Rehearsal {
+        return Ok(DryRun {
             startup,
-            ..rehearse(cluster, Some(SetupEnd { of_server: true, ..SetupEnd::default() }))?
+            ..do_dry_run(cluster, Some(SetupEnd { of_server: true, ..SetupEnd::default() }))?
         });
     }
     if let Some(end) = end.filter(|_| cluster.keys.is_test && !seen.wants_step) {
         // A test that tries again by itself needs no help.
         let too_early = if has_passed && work.skipped == 0 { work.refused & !work.reached } else { work.refused };
         if too_early & !end.listening != 0 {
-            return rehearse(cluster, Some(SetupEnd { listening: end.listening | too_early, ..end }));
+            return do_dry_run(cluster, Some(SetupEnd { listening: end.listening | too_early, ..end }));
         } else if let Some(mistake) = unreached {
             return Err(mistake);
         }
@@ -95,7 +95,7 @@ fn rehearse(cluster: &'static Cluster, end: Option<SetupEnd>) -> Result<Rehearsa
     let complete = seen.driver_complete.filter(|_| seen.traffic.is_empty() || seen.has_traffic_after_setup());
     let origin = complete.unwrap_or(begin);
     let requests = seen.traffic.iter().filter(|(at, _)| *at >= origin);
-    Ok(Rehearsal {
+    Ok(DryRun {
         setup_end: SetupEnd { of_server, of_driver: complete.is_some(), ..end.unwrap_or_default() },
         startup: begin,
         has_passed,
@@ -149,7 +149,7 @@ fn is_refused(setup: &Setup) -> bool {
 }
 
 /// Returns whether the test has passed. Its failure shows in the runs, too, where it is a finding. If it asks for steps, it
-/// gets these. With `None`, the rehearsal ends there.
+/// gets these. With `None`, the dry run ends there.
 fn finish_test(setup: &mut Setup, mut steps: Option<Vec<InputStep>>) -> Result<bool, String> {
     let (limit, last) = (setup.stage.now + TEST_MAX, setup.stage.nodes.len() - 1);
     while setup.stage.now < limit {
@@ -220,7 +220,7 @@ pub(super) fn repetition(cluster: &'static Cluster) -> Option<Work> {
         let has_passed = finish_test(&mut setup, Some(steps)).ok()?;
         has_passed.then(|| Work { depth: deepest(&setup.seen.answers, cluster.usual_nodes()), ..last_work(&setup) })
     };
-    cluster.rehearsals.repetition.get_or_init(|| twice().ok_or(())).ok()
+    cluster.dry_runs.repetition.get_or_init(|| twice().ok_or(())).ok()
 }
 
 fn ports_of(setup: &Setup) -> [u8; REPLICAS_MAX] {
@@ -234,7 +234,7 @@ fn deepest(answers: &[Answer], client: u8) -> u8 {
 /// What the machines still do well after this time, if there are no faults.
 pub(super) fn habits(cluster: &'static Cluster, until: Time) -> Habits {
     let of_level =
-        |level: usize| *cluster.rehearsals.habits[level].get_or_init(|| watch(cluster, level).unwrap_or_default());
+        |level: usize| *cluster.dry_runs.habits[level].get_or_init(|| watch(cluster, level).unwrap_or_default());
     let is_long_enough = |level: &usize| DRY_RUN_MIN << level >= until * 3 / 2 + DRY_RUN_MIN / 2;
     let level = (0..DRY_RUNS).find(is_long_enough).unwrap_or(DRY_RUNS - 1);
     let habits = of_level(level);

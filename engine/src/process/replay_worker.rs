@@ -141,7 +141,7 @@ pub(crate) struct Answer {
 }
 
 /// A program that runs cases.
-pub struct Judge {
+pub struct ReplayWorker {
     worker: Worker,
     /// The request of the current case, for a second try.
     request: Vec<u8>,
@@ -149,24 +149,24 @@ pub struct Judge {
     confirms_timeouts: bool,
 }
 
-impl Judge {
+impl ReplayWorker {
     /// Starts a process of this program.
     pub fn of_this_program(limits: Limits) -> Result<Self, Error> {
-        Judge::of(&worker::own_program()?, limits)
+        ReplayWorker::of(&worker::own_program()?, limits)
     }
 
     /// Starts a process of a build of vopr.
     pub fn of(program: &Path, limits: Limits) -> Result<Self, Error> {
         let mut worker = Worker::new(program, COMMAND, Stdio::null, limits);
         worker.start()?;
-        Ok(Judge { worker, request: Vec::new(), confirms_timeouts: true })
+        Ok(ReplayWorker { worker, request: Vec::new(), confirms_timeouts: true })
     }
 
     /// A judge of the same program with these limits. Its process starts with its first case. It is for variants of a case,
     /// whose timeouts are no findings and get no second try.
     pub(crate) fn another(&self, limits: Limits) -> Self {
         let worker = Worker::new(&self.worker.program, COMMAND, Stdio::null, limits);
-        Judge { worker, request: Vec::new(), confirms_timeouts: false }
+        ReplayWorker { worker, request: Vec::new(), confirms_timeouts: false }
     }
 
     /// Runs a case.
@@ -178,7 +178,7 @@ impl Judge {
         self.finish()
     }
 
-    /// Hands a case over, so that another judge can work at the same time. [`Judge::finish`] has to follow.
+    /// Hands a case over, so that another judge can work at the same time. [`ReplayWorker::finish`] has to follow.
     pub fn begin(&mut self, case: &Case, with_coverage: bool) -> Result<(), Error> {
         self.hand_over(case, &[if with_coverage { COVERAGE } else { PLAIN }])
     }
@@ -202,7 +202,7 @@ impl Judge {
         self.worker.send(&self.request)
     }
 
-    /// Waits for the end of the run that [`Judge::begin`] began.
+    /// Waits for the end of the run that [`ReplayWorker::begin`] began.
     pub fn finish(&mut self) -> Result<Judged, Error> {
         self.answer().map(|answer| answer.judged)
     }
