@@ -15,6 +15,7 @@
 //! - [`measure`]: measurements of vopr itself.
 //!
 //! Each imports only those before it.
+#![warn(unreachable_pub)]
 #![deny(unsafe_code)]
 
 pub mod analysis;

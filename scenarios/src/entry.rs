@@ -70,7 +70,7 @@ impl Scenario {
 }
 
 /// Three replicas that may crash and do not lie. The clients are busy for at least the first second.
-pub fn crash_config() -> Config {
+pub(crate) fn crash_config() -> Config {
     let config = Config::default();
     Config {
         workload: Workload {
@@ -86,7 +86,7 @@ pub fn crash_config() -> Config {
 }
 
 /// Short timeouts of replicas and clients, and requests for a long time.
-pub fn short_timeouts_config() -> Config {
+pub(crate) fn short_timeouts_config() -> Config {
     let config = crash_config();
     Config {
         cluster: Cluster { heartbeat: 30 * MILLISECOND, view_change_timeout: 120 * MILLISECOND, ..config.cluster },
@@ -105,14 +105,14 @@ pub fn short_timeouts_config() -> Config {
 
 /// The same, with replicas that replace a primary without a quorum or without progress. So the cluster guarantees to
 /// serve its clients while a quorum is sound (`availability`).
-pub fn available_config() -> Config {
+pub(crate) fn available_config() -> Config {
     let config = short_timeouts_config();
     let (abdicate_timeout, commit_stall_timeout) = (150 * MILLISECOND, 200 * MILLISECOND);
     Config { cluster: Cluster { abdicate_timeout, commit_stall_timeout, ..config.cluster }, ..config }
 }
 
 /// Five replicas that may crash and do not lie. Two may be absent.
-pub fn five_config() -> Config {
+pub(crate) fn five_config() -> Config {
     let config = crash_config();
     Config {
         cluster: Cluster { replicas: 5, replication_quorum: 3, view_change_quorum: 3, ..config.cluster },
@@ -121,19 +121,19 @@ pub fn five_config() -> Config {
 }
 
 /// The same, with a checkpoint every `interval` ops, and four times as many log slots plus the pipeline.
-pub fn with_checkpoints(config: Config, interval: u32) -> Config {
+pub(crate) fn with_checkpoints(config: Config, interval: u32) -> Config {
     let log_slots = 4 * interval + u32::from(config.cluster.pipeline_max);
     Config { cluster: Cluster { checkpoint_interval: interval, log_slots, ..config.cluster }, ..config }
 }
 
 /// Disks that read and write 2 MB/s, one operation after the other: a few entries take as long as the disk needs to
 /// begin. So a scrubber or a slow operation delays everything behind it.
-pub fn queued_disk() -> Disk {
+pub(crate) fn queued_disk() -> Disk {
     Disk { bandwidth: 2_000_000, ..Config::default().disk }
 }
 
 /// Three replicas whose scrubbers read everything several times while the clients are busy.
-pub fn scrub_config() -> Config {
+pub(crate) fn scrub_config() -> Config {
     let config = crash_config();
     Config {
         disk: queued_disk(),
@@ -164,19 +164,19 @@ fn rotating_config(replicas: u8, quorum: u8, byzantine: u8) -> Config {
 }
 
 /// Six replicas of which one may lie, even as a primary that sends two entries for one position: 2 (r − n) + v > 2b.
-pub fn equivocation_config() -> Config {
+pub(crate) fn equivocation_config() -> Config {
     rotating_config(6, 5, 1)
 }
 
 /// Seven replicas of which two may lie: r + v − n > 2b. With that many, the cluster stops while both are silent.
-pub fn collusion_config() -> Config {
+pub(crate) fn collusion_config() -> Config {
     rotating_config(7, 6, 2)
 }
 
 /// Five replicas of which one may lie, with the quorums that this needs. The timeouts of replicas and clients are
 /// short, so that the liar soon becomes the primary, and each primary has requests to process. Replicas replace a primary
 /// that commits nothing, so the cluster guarantees to serve its clients (`availability`).
-pub fn byzantine_config() -> Config {
+pub(crate) fn byzantine_config() -> Config {
     let config = crash_config();
     Config {
         cluster: Cluster {

@@ -4,6 +4,7 @@
 //! A scenario has four parts: a configuration; a script of faults that produces the situation which the scenario is
 //! about (a function of the seed); a palette of faults and lies that may be added; and the marks that prove that the
 //! situation occurred. `vopr run` draws the additional faults from the seed. `vopr fuzz` takes them from a plan.
+#![warn(unreachable_pub)]
 #![forbid(unsafe_code)]
 
 use std::path::PathBuf;

@@ -13,7 +13,7 @@ macro_rules! lies {
 }
 
 /// All lies.
-pub const EVERY_LIE: &[LieRule] = lies! {
+pub(crate) const EVERY_LIE: &[LieRule] = lies! {
     Prepare {
         Message: Silence Replay Flood;
         View: Increase Decrease Huge Zero;

@@ -13,7 +13,7 @@ use crate::draw::Draw;
 /// An action with open values.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Rule {
+pub(crate) struct Rule {
     when: Value,
     what: Value,
     /// The percentage of runs in which it is carried out.
@@ -45,7 +45,7 @@ impl Rule {
     ///
     /// # Errors
     /// The error, in one line.
-    pub fn checked(self, replicas: u8) -> Result<Rule, String> {
+    pub(crate) fn checked(self, replicas: u8) -> Result<Rule, String> {
         if self.chance > 100 {
             return Err(format!("chance is {}; it must be between 0 and 100", self.chance));
         }

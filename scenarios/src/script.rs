@@ -18,27 +18,27 @@ pub struct Setup<'a> {
 }
 
 /// `value` milliseconds.
-pub const fn ms(value: u64) -> Time {
+pub(crate) const fn ms(value: u64) -> Time {
     value * MILLISECOND
 }
 
 /// An action at a point in time.
-pub fn at(at: Time, what: ActionKind) -> Action {
+pub(crate) fn at(at: Time, what: ActionKind) -> Action {
     Action { when: When::At(at), what }
 }
 
 /// An action `delay` after the `count`-th observation that matches, at any replica.
-pub fn after(watch: Trigger, count: u64, delay: Time, what: ActionKind) -> Action {
+pub(crate) fn after(watch: Trigger, count: u64, delay: Time, what: ActionKind) -> Action {
     Action { when: When::After { watch, replica: None, count: count as u8, delay }, what }
 }
 
 /// An action `delay` after the first commit. From then on every system has a primary, which libraries have to elect.
-pub fn once_serving(delay: Time, what: ActionKind) -> Action {
+pub(crate) fn once_serving(delay: Time, what: ActionKind) -> Action {
     after(Trigger::Committed, 1, delay, what)
 }
 
 /// An action `delay` after the first observation at this replica that matches.
-pub fn after_first_at(replica: ReplicaId, watch: Trigger, delay: Time, what: ActionKind) -> Action {
+pub(crate) fn after_first_at(replica: ReplicaId, watch: Trigger, delay: Time, what: ActionKind) -> Action {
     Action { when: When::After { watch, replica: Some(replica), count: 1, delay }, what }
 }
 

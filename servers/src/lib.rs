@@ -11,6 +11,7 @@
 //! | `cluster` | machines as the replicas of a world; the file that describes a cluster; clients |
 //!
 //! The crate is empty except on Linux for x86-64. Its items are internal to vopr.
+#![warn(unreachable_pub)]
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
 mod cluster;

@@ -6,6 +6,7 @@
 //!
 //! Data flows one way: the world turns events into calls of the system, the system answers with effects through [`Env`],
 //! and both report [`Observation`]s to one stream, which invariants, coverage, triggers, marks and the trace read.
+#![warn(unreachable_pub)]
 #![forbid(unsafe_code)]
 
 pub mod base;

@@ -64,12 +64,12 @@ pub(crate) struct Counted {
 }
 
 impl Counted {
-    pub fn of(line: Line) -> Counted {
+    pub(crate) fn of(line: Line) -> Counted {
         Counted { line, known: None, every: None, cut_off: Vec::new(), without_data: None, cluster: None }
     }
 
     /// Adds the line to the text of a log.
-    pub fn append_to(&self, log: &mut Vec<u8>) {
+    pub(crate) fn append_to(&self, log: &mut Vec<u8>) {
         log.extend(serde_json::to_vec(self).expect("a line is plain data"));
         log.push(b'\n');
     }

@@ -122,11 +122,11 @@ pub(crate) struct Recorder {
 }
 
 impl Recorder {
-    pub fn new(directory: &Path) -> Recorder {
+    pub(crate) fn new(directory: &Path) -> Recorder {
         Recorder { path: system_folder(directory).join(NAME), known: BTreeMap::new() }
     }
 
-    pub fn record(&mut self, news: &[Entered]) -> io::Result<()> {
+    pub(crate) fn record(&mut self, news: &[Entered]) -> io::Result<()> {
         for of_one in news.chunk_by(|one, next| std::sync::Arc::ptr_eq(&one.functions, &next.functions)) {
             let program = &*of_one[0].functions;
             let known = match self.known.entry((program.program.clone(), program.digest.clone())) {

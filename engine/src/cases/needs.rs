@@ -17,19 +17,19 @@ const WITHOUT_FAULTS: &str = "a run without faults";
 const AND: &str = " and ";
 
 impl Needs {
-    pub const NONE: Needs = Needs(0);
-    pub const POWER: Needs = Needs(1);
-    pub const DAMAGE: Needs = Needs(1 << 1);
-    pub const FAILED_CALL: Needs = Needs(1 << 2);
-    pub const SHUTDOWN: Needs = Needs(1 << 3);
-    pub const OPERATION: Needs = Needs(1 << 4);
-    pub const CLOCK: Needs = Needs(1 << 5);
-    pub const RESTART: Needs = Needs(1 << 6);
-    pub const PAUSE: Needs = Needs(1 << 7);
-    pub const NETWORK: Needs = Needs(1 << 8);
+    pub(crate) const NONE: Needs = Needs(0);
+    pub(crate) const POWER: Needs = Needs(1);
+    pub(crate) const DAMAGE: Needs = Needs(1 << 1);
+    pub(crate) const FAILED_CALL: Needs = Needs(1 << 2);
+    pub(crate) const SHUTDOWN: Needs = Needs(1 << 3);
+    pub(crate) const OPERATION: Needs = Needs(1 << 4);
+    pub(crate) const CLOCK: Needs = Needs(1 << 5);
+    pub(crate) const RESTART: Needs = Needs(1 << 6);
+    pub(crate) const PAUSE: Needs = Needs(1 << 7);
+    pub(crate) const NETWORK: Needs = Needs(1 << 8);
 
     /// The harshest kind comes first.
-    pub const KINDS: [(Needs, &str); 9] = [
+    pub(crate) const KINDS: [(Needs, &str); 9] = [
         (Needs::POWER, "a power failure"),
         (Needs::DAMAGE, "damaged files"),
         (Needs::FAILED_CALL, "a failed disk call"),
@@ -46,12 +46,12 @@ impl Needs {
     const TIMING: Needs = Needs::RESTART.with(Needs::PAUSE).with(Needs::NETWORK);
 
     /// Every set.
-    pub fn all() -> impl Iterator<Item = Needs> {
+    pub(crate) fn all() -> impl Iterator<Item = Needs> {
         (0..1 << Needs::KINDS.len()).map(Needs).filter(|needs| needs.completed() == *needs)
     }
 
     /// The kind of an action; none if it is no fault.
-    pub fn of(what: &ActionKind) -> Needs {
+    pub(crate) fn of(what: &ActionKind) -> Needs {
         match (*what, what.fault()) {
             (ActionKind::Terminate { .. }, _) => Needs::SHUTDOWN,
             (ActionKind::Restart { .. } | ActionKind::NewAddress { .. } | ActionKind::RollingRestart {}, _) => {
@@ -74,7 +74,7 @@ impl Needs {
     }
 
     /// The kinds that the step of a cause names, in any order.
-    pub fn in_step(step: Option<&str>) -> Option<Needs> {
+    pub(crate) fn in_step(step: Option<&str>) -> Option<Needs> {
         let add = |all: Needs, words| Some(all.with(Needs::KINDS.iter().find(|kind| kind.1 == words)?.0));
         match step? {
             WITHOUT_FAULTS => Some(Needs::NONE),
@@ -82,35 +82,35 @@ impl Needs {
         }
     }
 
-    pub const fn with(self, other: Needs) -> Needs {
+    pub(crate) const fn with(self, other: Needs) -> Needs {
         Needs(self.0 | other.0)
     }
 
-    pub fn without(self, other: Needs) -> Needs {
+    pub(crate) fn without(self, other: Needs) -> Needs {
         Needs(self.0 & !other.0).completed()
     }
 
     /// With the restart that some kinds include.
-    pub fn completed(self) -> Needs {
+    pub(crate) fn completed(self) -> Needs {
         if self.0 & Needs::RESTARTING.0 == 0 { self } else { self.with(Needs::RESTART) }
     }
 
     /// Without the kinds that set this bug apart from a mere matter of timing.
-    pub fn avoiding(self, bug: Needs) -> Needs {
+    pub(crate) fn avoiding(self, bug: Needs) -> Needs {
         self.without(Needs(bug.0 & !Needs::TIMING.0))
     }
 
-    pub fn has(self, other: Needs) -> bool {
+    pub(crate) fn has(self, other: Needs) -> bool {
         self.with(other) == self
     }
 
     /// Whether an action stays in a plan that has only these kinds. A power failure stays as a kill.
-    pub fn keeps(self, what: &ActionKind) -> bool {
+    pub(crate) fn keeps(self, what: &ActionKind) -> bool {
         self.has(Needs::of(what)) || Needs::of(what) == Needs::POWER && self.has(Needs::RESTART)
     }
 
     /// Whether a bug that needs these kinds accounts for a failure that needs those.
-    pub fn explains(self, failure: Needs) -> bool {
+    pub(crate) fn explains(self, failure: Needs) -> bool {
         failure.has(self) && self.with(Needs::TIMING).has(failure)
     }
 }

@@ -38,12 +38,12 @@ pub(crate) struct Job {
 
 impl Job {
     /// A case as it is.
-    pub fn plain(case: Case, origin: Origin) -> Job {
+    pub(crate) fn plain(case: Case, origin: Origin) -> Job {
         Job { case, options: RunOptions::PLAIN, origin }
     }
 
     /// A case that a scenario has just made, with what else its seed draws.
-    pub fn drawn(scenario: &Scenario, mut case: Case, origin: Origin) -> Job {
+    pub(crate) fn drawn(scenario: &Scenario, mut case: Case, origin: Origin) -> Job {
         case.tests_failover = ending::tests_failover(scenario, &case);
         case.servers.symptoms = described::symptoms(scenario, &case);
         Job {
@@ -77,24 +77,24 @@ pub(crate) struct Run<'a> {
 }
 
 impl Executor {
-    pub fn new(engine: Engine, known: Known) -> Self {
+    pub(crate) fn new(engine: Engine, known: Known) -> Self {
         Executor { engine, known, engine_past_known: None, on_suspicion: Box::new(|_| {}), confirmed: BTreeMap::new() }
     }
 
     /// Runs a case with all checks.
-    pub fn run(&mut self, job: Job) -> Run<'_> {
+    pub(crate) fn run(&mut self, job: Job) -> Run<'_> {
         self.run_once(job).past_known()
     }
 
     /// Runs a case of a search up to its first violation, or to a known one beyond the promise. That one would excuse
     /// whatever follows, and a broken cluster can take ten times as long as others.
-    pub fn search(&mut self, mut job: Job) -> Run<'_> {
+    pub(crate) fn search(&mut self, mut job: Job) -> Run<'_> {
         job.options.stops_at_diagnosis = !self.known.entries().is_empty();
         self.run_once(job)
     }
 
     /// Runs a case, or a branch of it, up to its first violation.
-    pub fn run_once(&mut self, Job { mut case, mut options, origin }: Job) -> Run<'_> {
+    pub(crate) fn run_once(&mut self, Job { mut case, mut options, origin }: Job) -> Run<'_> {
         let mut outcome = self.engine.run(&case, options);
         let mut is_stopped = std::mem::take(&mut options.stops_at_diagnosis)
             && matches!(&outcome.verdict, Verdict::Violated(it) if outcome.beyond_the_promise.as_ref() == Some(it));
@@ -171,7 +171,7 @@ impl Executor {
 impl Run<'_> {
     /// Completes the cause of a failure of servers by the faults that it [needs](needed). Unless `is_thorough`, a run that has
     /// the faults of a familiar bug counts for that bug. A bug that needs less also shows in the runs that lack them.
-    pub fn with_needs(mut self, examined: &mut Examined, is_thorough: bool, is_over: impl Fn() -> bool) -> Self {
+    pub(crate) fn with_needs(mut self, examined: &mut Examined, is_thorough: bool, is_over: impl Fn() -> bool) -> Self {
         let system = self.engine.system();
         let cause = match &self.result {
             RunResult::Violated(cause) if needed::applies(system, cause) => cause.clone(),
@@ -203,7 +203,7 @@ impl Run<'_> {
     }
 
     /// If the run ended at a known cause, looks for a new bug [behind it](past_known).
-    pub fn past_known(mut self) -> Self {
+    pub(crate) fn past_known(mut self) -> Self {
         let (RunResult::Known(cause, _), false) = (&self.result, self.is_stopped) else { return self };
         let system = self.engine.system();
         let Some(past) = past_known::case_past(system, &self.case, cause, self.known) else { return self };
@@ -219,21 +219,21 @@ impl Run<'_> {
     }
 
     /// Whether it ended at a known cause, or went on broken after one.
-    pub fn has_met_known(&self) -> bool {
+    pub(crate) fn has_met_known(&self) -> bool {
         matches!(self.result, RunResult::Known(..)) || self.known.is_met_by(&self.outcome)
     }
 
     /// Whether it would have held without the marks of its scenario.
-    pub fn holds_without_marks(&self) -> bool {
+    pub(crate) fn holds_without_marks(&self) -> bool {
         matches!(self.result, RunResult::Held | RunResult::Undecided { cut_off: None, .. })
             && !self.engine.exercised().examined.is_empty()
     }
 
-    pub fn violation(&self) -> Option<&Violation> {
+    pub(crate) fn violation(&self) -> Option<&Violation> {
         if let Verdict::Violated(violation) = &self.outcome.verdict { Some(violation) } else { None }
     }
 
-    pub fn kmb(&self) -> Failure {
+    pub(crate) fn kmb(&self) -> Failure {
         let file =
             Failure::new(self.case.clone(), self.engine.system().version, self.origin.clone(), Some(&self.outcome));
         Failure { step: self.result.cause().and_then(|cause| cause.step.clone()), ..file }

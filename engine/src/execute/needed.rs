@@ -128,14 +128,14 @@ pub(crate) struct Examined {
 
 impl Examined {
     /// Counts a failure whose run had only the faults of a familiar bug. Returns whether it is worth examining.
-    pub fn add_plain(&mut self, cause: Cause) -> bool {
+    pub(crate) fn add_plain(&mut self, cause: Cause) -> bool {
         let count = self.plain.entry(cause).or_default();
         *count += 1;
         count.is_power_of_two()
     }
 
     /// Whether a search can afford to examine a familiar failure, after so many runs of its own.
-    pub fn has_room(&self, runs: u64) -> bool {
+    pub(crate) fn has_room(&self, runs: u64) -> bool {
         self.runs < ALLOWANCE + runs / SHARE
     }
 }

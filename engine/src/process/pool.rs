@@ -30,7 +30,7 @@ pub(crate) struct Pool {
 
 impl Pool {
     /// Runs the case, and returns its result with a pool of `jobs` threads. With `limits`, all runs are in other processes.
-    pub fn start(case: &Case, jobs: usize, limits: Option<Limits>) -> Result<(Pool, Judged), Error> {
+    pub(crate) fn start(case: &Case, jobs: usize, limits: Option<Limits>) -> Result<(Pool, Judged), Error> {
         let mut executor = Executor::new(Engine::for_case(case)?, Known::default());
         let (system, threads) = (executor.engine.system(), 0..jobs.max(1));
         let Some(limits) = limits else {
@@ -47,7 +47,7 @@ impl Pool {
 
     /// Calls `task` with the numbers below `count`, which are begun in their order. A thread ends when its task returns `None`.
     /// Returns the results of the other tasks, in that order.
-    pub fn map<T: Send>(
+    pub(crate) fn map<T: Send>(
         &mut self,
         count: usize,
         task: impl Fn(usize, Run<'_>) -> Result<Option<T>, Error> + Sync,

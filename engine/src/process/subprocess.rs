@@ -186,12 +186,12 @@ pub(crate) struct Supervised {
 }
 
 impl Supervised {
-    pub fn new(child: Child) -> Self {
+    pub(crate) fn new(child: Child) -> Self {
         Supervised { time: RunTime::start(child.id()), child, exceeded: None }
     }
 
     /// Kills the process if it has exceeded a limit, and returns that limit. Call this several times a second.
-    pub fn enforce(&mut self, limits: Limits) -> Option<Excess> {
+    pub(crate) fn enforce(&mut self, limits: Limits) -> Option<Excess> {
         if self.exceeded.is_none() {
             self.exceeded = Some(limits.exceeded(&self.child, self.time.elapsed())?);
             let _ = self.child.kill();
@@ -200,7 +200,7 @@ impl Supervised {
     }
 
     /// [`wait`], which reads at most so many bytes of the output.
-    pub fn finish(mut self, limits: Limits, bytes_max: u64, stop: &AtomicBool) -> io::Result<Ending> {
+    pub(crate) fn finish(mut self, limits: Limits, bytes_max: u64, stop: &AtomicBool) -> io::Result<Ending> {
         let mut output = Output::read(self.child.stdout.take(), bytes_max);
         loop {
             if let Some(status) = self.child.try_wait()? {
@@ -217,7 +217,7 @@ impl Supervised {
     }
 
     /// Kills the process unless it has ended, and returns its status.
-    pub fn end(&mut self) -> io::Result<ExitStatus> {
+    pub(crate) fn end(&mut self) -> io::Result<ExitStatus> {
         let _ = self.child.kill();
         self.child.wait()
     }

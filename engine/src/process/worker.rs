@@ -50,12 +50,12 @@ pub(crate) struct Died {
 }
 
 impl Died {
-    pub fn is_timeout(&self) -> bool {
+    pub(crate) fn is_timeout(&self) -> bool {
         matches!(self.exceeded, Some(Excess::Time(_)))
     }
 
     /// How it died. This reads the symbols of the program, which is slow.
-    pub fn words(&self) -> String {
+    pub(crate) fn words(&self) -> String {
         self.exceeded.map_or_else(|| self.crash.words(&self.status), |excess| excess.to_string())
     }
 }
@@ -66,12 +66,12 @@ pub(crate) fn own_program() -> Result<PathBuf, Error> {
 }
 
 impl Worker {
-    pub fn new(program: &Path, command: &'static str, stderr: fn() -> Stdio, limits: Limits) -> Self {
+    pub(crate) fn new(program: &Path, command: &'static str, stderr: fn() -> Stdio, limits: Limits) -> Self {
         Worker { program: program.to_path_buf(), command, stderr, limits, process: None }
     }
 
     /// Starts the process, unless it runs.
-    pub fn start(&mut self) -> Result<(), Error> {
+    pub(crate) fn start(&mut self) -> Result<(), Error> {
         if self.process.is_some() {
             return Ok(());
         }
@@ -101,7 +101,7 @@ impl Worker {
     }
 
     /// Hands a request over. [`Worker::receive`] has to follow.
-    pub fn send(&mut self, request: &[u8]) -> Result<(), Error> {
+    pub(crate) fn send(&mut self, request: &[u8]) -> Result<(), Error> {
         self.start()?;
         if let Some(stdin) = self.process.as_mut().and_then(|process| process.supervised.child.stdin.as_mut()) {
             // An error means that the process is gone, which `receive` notices.
@@ -111,7 +111,7 @@ impl Worker {
     }
 
     /// Waits for the answer. When `stop` is set, the process is killed.
-    pub fn receive(&mut self, stop: &AtomicBool) -> Result<Vec<u8>, Died> {
+    pub(crate) fn receive(&mut self, stop: &AtomicBool) -> Result<Vec<u8>, Died> {
         self.frame(self.limits, stop)
     }
 

@@ -28,7 +28,7 @@ pub(crate) struct Order {
 }
 
 impl Order {
-    pub fn of_target(target: &Target, bugs: &[String], known: &Known) -> Self {
+    pub(crate) fn of_target(target: &Target, bugs: &[String], known: &Known) -> Self {
         Order {
             system: target.system.name.to_string(),
             bugs: bugs.to_vec(),
@@ -40,7 +40,7 @@ impl Order {
         }
     }
 
-    pub fn system(&self) -> Result<&'static SystemEntry, Error> {
+    pub(crate) fn system(&self) -> Result<&'static SystemEntry, Error> {
         let system = SystemEntry::find(&self.system)?;
         if let Some((description, measured)) = system.description().zip(self.measured.as_ref()) {
             description.adopt(measured);
@@ -49,14 +49,14 @@ impl Order {
     }
 
     /// The scenario, before it is fitted to the system.
-    pub fn scenario(&self) -> Result<Scenario, Error> {
+    pub(crate) fn scenario(&self) -> Result<Scenario, Error> {
         match &self.text {
             Some(text) => targets::scenario_of(text, Path::new(&self.name)),
             None => targets::scenario(&self.name),
         }
     }
 
-    pub fn target(&self) -> Result<Target, Error> {
+    pub(crate) fn target(&self) -> Result<Target, Error> {
         let system = self.system()?;
         let target = match self.text {
             Some(_) => Target::of_scenario(system, self.scenario()?)?,

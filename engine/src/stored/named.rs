@@ -47,7 +47,7 @@ pub(super) struct Named {
 
 impl Named {
     /// Reads what the user wrote.
-    pub fn parse(system: &SystemEntry, text: &str) -> Result<Self, String> {
+    pub(super) fn parse(system: &SystemEntry, text: &str) -> Result<Self, String> {
         let text = serde_json::from_str::<Cause>(text).map_or_else(|_| text.to_string(), |cause| cause.to_string());
         let line = text.trim().lines().next().unwrap_or_default().trim_end();
         if line.split_once(": ").is_some_and(|(first, _)| first == diagnosis::NAME) {
@@ -84,7 +84,7 @@ impl Named {
     }
 
     /// Why no run of this system can end at such a cause, if that is certain.
-    pub fn never_met(&self, system: &SystemEntry) -> Option<String> {
+    pub(super) fn never_met(&self, system: &SystemEntry) -> Option<String> {
         let invariant = invariant(&self.rule);
         if is_id(invariant) || invariant == diagnosis::NAME {
             return None;
@@ -104,7 +104,7 @@ impl Named {
     }
 
     /// Prints a warning, once, if no run can end at such a cause. `place` is where the user wrote it.
-    pub fn warn_if_never_met(&self, system: &SystemEntry, place: &str) {
+    pub(super) fn warn_if_never_met(&self, system: &SystemEntry, place: &str) {
         let Some(why) = self.never_met(system) else { return };
         warn_once(&format!("{place}: `{self}` can never match: {why}"));
     }

@@ -57,7 +57,7 @@ impl Remedy {
     }
 
     /// The case with the remedy; `None` if its other settings rule that out.
-    pub fn applied_to(&self, case: &Case) -> Option<Case> {
+    pub(crate) fn applied_to(&self, case: &Case) -> Option<Case> {
         let mut mended = case.clone();
         mended.bugs.retain(|bug| Some(bug) != self.without_bug.as_ref());
         self.set(&mut mended.config).ok()?;

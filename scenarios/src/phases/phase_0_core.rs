@@ -13,7 +13,7 @@ use crate::phases::phase_2_corruption::first_damage;
 use crate::script::{Setup, at, ms};
 
 /// The scenarios of this phase.
-pub const SCENARIOS: &[Entry] = &[
+pub(crate) const SCENARIOS: &[Entry] = &[
     Entry {
         name: "baseline",
         description: "The cluster serves its clients without faults. The other scenarios are compared with this one.",
@@ -382,7 +382,7 @@ fn combined_config() -> Config {
 
 /// Another configuration that `combined` has for this seed instead of the usual one. In a quarter of its runs, it has checkpoints beside the liar. In half of them it has no liar, but
 /// checkpoints, members that change, or (in half of these) both: members cannot change where replicas lie.
-pub fn other_config(usual: &Config, seed: u64) -> Option<Config> {
+pub(crate) fn other_config(usual: &Config, seed: u64) -> Option<Config> {
     if seed.is_multiple_of(2) {
         return seed.is_multiple_of(4).then(|| with_checkpoints(usual.clone(), 8));
     }

@@ -11,7 +11,7 @@ use crate::palette::Palette;
 use crate::script::{Setup, after, at, ms};
 
 /// The scenarios of this phase.
-pub const SCENARIOS: &[Entry] = &[
+pub(crate) const SCENARIOS: &[Entry] = &[
     Entry {
         name: "reconfig_add_replicas",
         description: "Two replicas join a cluster of three, catch up, and count in its quorums.",

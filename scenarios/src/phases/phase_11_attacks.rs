@@ -17,10 +17,10 @@ use crate::script::{Setup, after, at, ms};
 use MessageKind::{Commit as Precommit, Prepare as Proposal, PrepareOk as Prevote, StartView as Block};
 
 /// The number of this phase.
-pub const PHASE: u8 = 11;
+pub(crate) const PHASE: u8 = 11;
 
 /// The scenarios of this phase. Inputs for a BFT system hold their places, and that of `swarm` behind them.
-pub const SCENARIOS: &[Entry] = &[
+pub(crate) const SCENARIOS: &[Entry] = &[
     Entry {
         name: "derived_lies",
         description: "The liar changes any field of any message, in the ways that its type allows.",
@@ -134,7 +134,7 @@ pub const SCENARIOS: &[Entry] = &[
 ];
 
 /// The scenario whose liars weigh too much.
-pub const FORK: &str = "bft_fork";
+pub(crate) const FORK: &str = "bft_fork";
 
 /// The faults that may be added: two for BFT consensus alone, three more for liars, and the rest.
 const FAULTS: &[Fault] = &[
@@ -166,7 +166,7 @@ fn config(replicas: u8, byzantine: u8) -> Config {
 }
 
 /// A cluster of BFT validators. They ignore the quorums, and `Config::check` allows the most liars with these.
-pub fn sized(cluster: &Cluster, replicas: u8) -> Cluster {
+pub(crate) fn sized(cluster: &Cluster, replicas: u8) -> Cluster {
     Cluster { replicas, replication_quorum: replicas, view_change_quorum: replicas, ..cluster.clone() }
 }
 

@@ -20,7 +20,7 @@ use MessageKind::{Commit, DoViewChange, Prepare, PrepareOk, Repair, RequestRepai
 use RejectReason::{BadCommand, BadLength, BadMetadata, BadRange, CommitPastLog, Oversized, WrongSender};
 
 /// The scenarios of this phase.
-pub const SCENARIOS: &[Entry] = &[
+pub(crate) const SCENARIOS: &[Entry] = &[
     Entry {
         name: "byzantine_view_change_merge",
         description: "After entries are committed, the liar takes part in a view change and puts other entries into the log from which the new view starts.",
@@ -317,7 +317,7 @@ const COMMAND: &[LieRule] = &[
 ];
 
 /// One of each attack, and silence, for the scenario that combines everything.
-pub const ALL_LIES: &[LieRule] = &[
+pub(crate) const ALL_LIES: &[LieRule] = &[
     (StartView, Field::Tail, How::Forge),
     (StartView, Field::Tail, How::Truncate),
     (StartView, Field::Commit, How::Increase),
@@ -346,7 +346,7 @@ pub const ALL_LIES: &[LieRule] = &[
 
 /// Lies about checkpoints: a state that no other replica has, and a log that begins after an entry that is not
 /// committed.
-pub const CHECKPOINT_LIES: &[LieRule] = &[
+pub(crate) const CHECKPOINT_LIES: &[LieRule] = &[
     (MessageKind::State, Field::Tail, How::Forge),
     (MessageKind::State, Field::Tail, How::Corrupt),
     (DoViewChange, Field::Reasons, How::Forge),

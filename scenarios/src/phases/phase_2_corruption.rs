@@ -10,7 +10,7 @@ use crate::palette::Palette;
 use crate::script::{Setup, after, at, ms};
 
 /// The scenarios of this phase.
-pub const SCENARIOS: &[Entry] = &[
+pub(crate) const SCENARIOS: &[Entry] = &[
     Entry {
         name: "corruption_bit_flip",
         description: "A single bit of a stored entry flips, and the replica detects that before it uses the entry.",

@@ -11,7 +11,7 @@ use crate::phases::phase_2_corruption::first_damage;
 use crate::script::{Setup, after, after_first_at, at, ms};
 
 /// The scenarios of this phase.
-pub const SCENARIOS: &[Entry] = &[
+pub(crate) const SCENARIOS: &[Entry] = &[
     Entry {
         name: "crash_during_commit",
         description: "Replicas crash right after they acknowledged, committed or executed an entry, and must restart with everything that they acknowledged.",

@@ -8,7 +8,7 @@ use crate::palette::Palette;
 use crate::script::{Setup, at};
 
 /// The scenarios of this phase.
-pub const SCENARIOS: &[Entry] = &[
+pub(crate) const SCENARIOS: &[Entry] = &[
     Entry {
         name: "gray_failure_slow_disk",
         description: "Some disks take seconds instead of a millisecond, and the cluster continues without their replicas.",

@@ -9,7 +9,7 @@ use crate::palette::Palette;
 use crate::script::{Setup, after, at, ms};
 
 /// The scenarios of this phase.
-pub const SCENARIOS: &[Entry] = &[
+pub(crate) const SCENARIOS: &[Entry] = &[
     Entry {
         name: "race_concurrent_view_changes",
         description: "Partitions change during a view change, so that parts of the cluster try to start different views at the same time. One view has to win.",

@@ -11,7 +11,7 @@ use crate::palette::Palette;
 use crate::script::{Setup, at, ms};
 
 /// The scenarios of this phase.
-pub const SCENARIOS: &[Entry] = &[
+pub(crate) const SCENARIOS: &[Entry] = &[
     Entry {
         name: "clock_drift",
         description: "The clocks of the replicas drift apart, but slowly enough that the cluster always agrees on a time.",

@@ -28,7 +28,7 @@ const PALETTE: Palette = Palette::faults(&[
 ]);
 
 /// The scenarios of this phase.
-pub const SCENARIOS: &[Entry] = &[
+pub(crate) const SCENARIOS: &[Entry] = &[
     Entry {
         name: "client_session_crash",
         description: "Clients crash and restart repeatedly; each request is executed at most once and gets its own reply.",

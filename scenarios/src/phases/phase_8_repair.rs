@@ -11,7 +11,7 @@ use crate::palette::Palette;
 use crate::script::{Setup, after, after_first_at, at, ms, once_serving};
 
 /// The scenarios of this phase.
-pub const SCENARIOS: &[Entry] = &[
+pub(crate) const SCENARIOS: &[Entry] = &[
     Entry {
         name: "repair_budget_prevents_storm",
         description: "Several replicas lack many entries at once, and their repair requests stay within a budget.",

@@ -11,7 +11,7 @@ use crate::phases::phase_2_corruption::{damage, first_damage};
 use crate::script::{Setup, at, ms};
 
 /// The scenarios of this phase.
-pub const SCENARIOS: &[Entry] = &[
+pub(crate) const SCENARIOS: &[Entry] = &[
     Entry {
         name: "scrub_detects_corruption",
         description: "A record that is never read is damaged, and the scrubber finds it.",

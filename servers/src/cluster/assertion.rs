@@ -33,11 +33,11 @@ pub(super) struct Assertions {
 
 impl Assertions {
     /// The assertion that has failed, in a process that has ended with an error or has not.
-    pub fn failed(&self, has_error: bool) -> Option<&str> {
+    pub(super) fn failed(&self, has_error: bool) -> Option<&str> {
         self.failed.as_deref().filter(|_| has_error || self.is_uncaught)
     }
 
-    pub fn read(&mut self, line: &str, follows_failed_call: bool) {
+    pub(super) fn read(&mut self, line: &str, follows_failed_call: bool) {
         self.failures.read(line, follows_failed_call);
         if self.is_uncaught {
             return;

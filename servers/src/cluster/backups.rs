@@ -33,19 +33,19 @@ pub(super) fn clear(files: &mut Files) {
 
 impl Backups {
     /// A command has succeeded, which ran between these times. Returns whether it has left a backup.
-    pub fn take(&mut self, node: u8, files: &Files, [began, ended]: [Time; 2]) -> bool {
+    pub(super) fn take(&mut self, node: u8, files: &Files, [began, ended]: [Time; 2]) -> bool {
         let inode = name_in(files).and_then(|name| files.get(&name).ok());
         self.taken.insert(node, inode.map(|inode| Rc::new(files.tree(inode))));
         self.span = Some([self.span.map_or(began, |[first, _]| first), ended]);
         inode.is_some()
     }
 
-    pub fn span(&self) -> Option<[Time; 2]> {
+    pub(super) fn span(&self) -> Option<[Time; 2]> {
         self.span
     }
 
     /// Puts a node's own backup onto its empty disk, or else the only one.
-    pub fn put(&self, node: u8, files: &mut Files) {
+    pub(super) fn put(&self, node: u8, files: &mut Files) {
         let tree = self.taken.get(&node).or(self.taken.values().next()).and_then(Option::as_ref);
         clear(files);
         if let Some((name, tree)) = name_in(files).zip(tree) {

@@ -20,7 +20,7 @@ pub(super) struct LastCalls {
 }
 
 impl LastCalls {
-    pub fn note(&mut self, server: u8, news: CallNews, now: Time) {
+    pub(super) fn note(&mut self, server: u8, news: CallNews, now: Time) {
         match news {
             CallNews::Asked => _ = self.waits_since.get_or_insert(now),
             CallNews::Connected => self.waits_since = None,
@@ -34,7 +34,7 @@ impl LastCalls {
     }
 
     /// Whether the last call has failed, or may have timed out.
-    pub fn have_failed(&self, now: Time) -> bool {
+    pub(super) fn have_failed(&self, now: Time) -> bool {
         self.failed_at.is_some() || self.waits_since.is_some_and(|since| now >= since + WAIT_MIN)
     }
 }
@@ -49,7 +49,7 @@ pub(super) struct Depths {
 
 impl Depths {
     /// A server has answered a request that its client made at this time. Returns the depth.
-    pub fn answered(&mut self, [client, server]: [u8; 2], asked_at: Time, is_of_one_role: bool) -> u8 {
+    pub(super) fn answered(&mut self, [client, server]: [u8; 2], asked_at: Time, is_of_one_role: bool) -> u8 {
         let (forwarded_at, behind) = self.last[usize::from(server)];
         let depth = DEPTH_MAX.min(u8::from(!is_of_one_role) + if forwarded_at > asked_at { behind } else { 0 });
         if depth > 0 {

@@ -26,7 +26,7 @@ pub(super) enum Said {
 }
 
 impl Client {
-    pub fn read(&mut self, line: &str) -> Said {
+    pub(super) fn read(&mut self, line: &str) -> Said {
         let text = std::mem::take(&mut self.unfinished) + line.trim_start_matches('\u{feff}');
         if !text.trim_start().starts_with('{') {
             return Said::Log;

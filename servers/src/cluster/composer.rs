@@ -64,7 +64,7 @@ pub(super) struct Composer {
 }
 
 impl Composer {
-    pub fn new(cluster: &'static Cluster, seed: u64, clock_speed: Time) -> Composer {
+    pub(super) fn new(cluster: &'static Cluster, seed: u64, clock_speed: Time) -> Composer {
         let mut this =
             Composer { seed, command_max: cluster.template_command_max() / clock_speed, ..Composer::default() };
         let names = cluster.templates.names();
@@ -74,21 +74,21 @@ impl Composer {
         this
     }
 
-    pub fn is_calm(&self) -> bool {
+    pub(super) fn is_calm(&self) -> bool {
         self.calm_until.is_some()
     }
 
     /// A guess at the length of the traffic, in the world's time. Only a singleton ends before the faults do.
-    pub fn traffic_length(&mut self) -> Time {
+    pub(super) fn traffic_length(&mut self) -> Time {
         if self.has_singleton { MILLISECOND << self.draw(11) } else { Time::MAX }
     }
 
-    pub fn machine_crashed(&mut self, id: u8) {
+    pub(super) fn machine_crashed(&mut self, id: u8) {
         self.is_interrupted |= self.running.extract_if(.., |(_, it)| it.node == Some(id)).count() > 0;
     }
 
     /// A machine has stated an `always`. It is known whose that is if only copies of one command run there.
-    pub fn credit_check(&mut self, node: Option<u8>) {
+    pub(super) fn credit_check(&mut self, node: Option<u8>) {
         let places: BTreeSet<_> =
             self.running.iter().filter(|(_, it)| it.node == node).map(|(place, _)| *place).collect();
         if places.len() == 1 {
@@ -147,7 +147,7 @@ impl Composer {
     }
 
     /// `now` is on the machine's clock. The last command waits until `are_nodes_back`, or else until the deadline.
-    pub fn advance(&mut self, cluster: &Cluster, now: Time, moment: &Moment, are_nodes_back: bool) {
+    pub(super) fn advance(&mut self, cluster: &Cluster, now: Time, moment: &Moment, are_nodes_back: bool) {
         let is_overdue = moment.overdue_since.is_some();
         let is_idle = self.active(|_| true) == 0;
         let waited = now - self.since;

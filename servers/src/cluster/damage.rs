@@ -22,12 +22,12 @@ pub(super) struct Damage {
 
 impl Damage {
     /// Whether a node of a cluster with this many nodes may lose data.
-    pub fn may_hit(&self, node: ReplicaId, nodes: u8) -> Result<(), SkipReason> {
+    pub(super) fn may_hit(&self, node: ReplicaId, nodes: u8) -> Result<(), SkipReason> {
         let may = self.hit.has(node) || self.hit.len() < minority(nodes).max(1);
         may.then_some(()).ok_or(SkipReason::TooMuchDamage)
     }
 
-    pub fn order(&mut self, node: ReplicaId, what: ActionKind, nodes: u8) -> Result<(), SkipReason> {
+    pub(super) fn order(&mut self, node: ReplicaId, what: ActionKind, nodes: u8) -> Result<(), SkipReason> {
         self.may_hit(node, nodes)?;
         self.hit.insert(node);
         self.damaged.insert(node);
@@ -36,19 +36,19 @@ impl Damage {
     }
 
     /// Whether a crash of this node is a power failure, and not only a kill.
-    pub fn cuts_power(&mut self, node: ReplicaId, nodes: u8, of: PowerLoss) -> bool {
+    pub(super) fn cuts_power(&mut self, node: ReplicaId, nodes: u8, of: PowerLoss) -> bool {
         if of == PowerLoss::All || of == PowerLoss::Minority && self.unpowered.len() < minority(nodes) {
             self.unpowered.insert(node);
         }
         self.unpowered.has(node)
     }
 
-    pub fn wiped(&mut self, node: ReplicaId) {
+    pub(super) fn wiped(&mut self, node: ReplicaId) {
         self.hit.insert(node);
     }
 
     /// Does the damage that is due to the files of a node. Returns a remark about each.
-    pub fn carry_out(&mut self, node: ReplicaId, files: &mut Files, nodes: u8) -> Vec<String> {
+    pub(super) fn carry_out(&mut self, node: ReplicaId, files: &mut Files, nodes: u8) -> Vec<String> {
         let damage = |(_, what)| match files.damage(what, minority(nodes) == 0) {
             Some(bytes) => format!("the damage has changed {bytes} on the disk"),
             None => format!("no durable write is there to {what}"),
@@ -56,11 +56,11 @@ impl Damage {
         self.due.extract_if(.., |(target, _)| *target == node).map(damage).collect()
     }
 
-    pub fn is_damaged(&self, node: ReplicaId) -> bool {
+    pub(super) fn is_damaged(&self, node: ReplicaId) -> bool {
         self.damaged.has(node)
     }
 
-    pub fn leaves_a_majority(&self, nodes: u8) -> bool {
+    pub(super) fn leaves_a_majority(&self, nodes: u8) -> bool {
         self.hit.len() <= minority(nodes)
     }
 }

@@ -17,7 +17,7 @@ use sim::recovery::phase::RunPhase;
 use sim::recovery::service::Service;
 use sim::world::deployment::Deployment;
 
-use sim::{ActionKind, Case, Config, Property, ReplicaId, ReplicaSet, Request, System, Target, Time, World};
+use sim::{ActionKind, Case, Config, Property, ReplicaId, ReplicaSet, Request, Target, Time, World};
 
 use super::backups::Backups;
 use super::composer::Composer;
@@ -148,12 +148,12 @@ pub(super) struct Run {
 }
 
 impl Run {
-    pub fn note_error(&mut self, reply: &serde_json::Value, have_faults_ended: bool) {
+    pub(super) fn note_error(&mut self, reply: &serde_json::Value, have_faults_ended: bool) {
         self.client_trouble = format!("the last error was `{:.300}`", reply.to_string());
         self.late_error = have_faults_ended.then(|| self.client_trouble.clone());
     }
 
-    pub fn list(&mut self, property: &'static Property, is_reached: bool) {
+    pub(super) fn list(&mut self, property: &'static Property, is_reached: bool) {
         match self.listed.iter_mut().find(|(known, _)| std::ptr::eq(*known, property)) {
             Some((_, was_reached)) => *was_reached |= is_reached,
             None => self.listed.push((property, is_reached)),
@@ -162,7 +162,7 @@ impl Run {
 }
 
 impl Site {
-    pub fn new(cluster: &'static Cluster) -> Site {
+    pub(super) fn new(cluster: &'static Cluster) -> Site {
         let (shared, (calls, inspection, originals, ready, run, recovery)) = (Shared::new(cluster), Default::default());
         Site {
             cluster,
@@ -179,20 +179,20 @@ impl Site {
         }
     }
 
-    pub fn world(self: &Rc<Self>) -> World {
+    pub(super) fn world(self: &Rc<Self>) -> World {
         World::of_deployment::<Servers>(self.clone())
     }
 
-    pub fn recovery(&self) -> RefMut<'_, Recovery> {
+    pub(super) fn recovery(&self) -> RefMut<'_, Recovery> {
         RefMut::map(self.recovery.borrow_mut(), |it| it.as_mut().expect("a run has begun"))
     }
 
-    pub fn run(&self) -> RefMut<'_, Run> {
+    pub(super) fn run(&self) -> RefMut<'_, Run> {
         self.run.borrow_mut()
     }
 
     /// The machine as the set-up has left it, with its events so far; `None` if the world has started it before.
-    pub fn take_ready(&self, id: ReplicaId) -> Result<Option<(Node, Vec<Event>)>, String> {
+    pub(super) fn take_ready(&self, id: ReplicaId) -> Result<Option<(Node, Vec<Event>)>, String> {
         match self.ready.borrow_mut().get_or_insert_with(|| self.set_up(&mut self.run())) {
             Ok(ready) => Ok(ready.remove(&id.0)),
             Err(why) => Err(why.clone()),
@@ -210,12 +210,12 @@ impl Site {
         Ok(ready)
     }
 
-    pub fn speed_of(&self, case: &Case) -> u8 {
+    pub(super) fn speed_of(&self, case: &Case) -> u8 {
         pace::speed_of(self.cluster, case, &|size| self.set_up_for_timing(size))
     }
 
     /// A cluster for the timing of a failover. The runs begin from a copy of it, so they need no set-up of their own.
-    pub fn set_up_for_timing(&self, size: (u8, u8)) -> Result<Setup, String> {
+    pub(super) fn set_up_for_timing(&self, size: (u8, u8)) -> Result<Setup, String> {
         self.shared.setup_end.set(None);
         let mut setup = self.originals.borrow_mut().set_up(&self.shared, size, self.calls.is_some())?;
         // No run could return to a function that only the timing has entered.

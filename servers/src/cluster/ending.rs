@@ -73,7 +73,7 @@ pub(crate) enum Report {
 }
 
 impl Printed {
-    pub fn add(&mut self, line: &str, now: Time) -> Option<Report> {
+    pub(super) fn add(&mut self, line: &str, now: Time) -> Option<Report> {
         if line.trim().is_empty() {
             return None;
         }
@@ -102,17 +102,17 @@ impl Printed {
     }
 
     /// The line that the process has printed at this very moment, as it does to say why it exits.
-    pub fn last_words(&self, now: Time) -> Option<&str> {
+    pub(super) fn last_words(&self, now: Time) -> Option<&str> {
         self.last_line().filter(|_| now <= self.last_line_at + MILLISECOND)
     }
 
     /// The error with which the process ends now, if it has printed one.
-    pub fn error(&self, now: Time) -> Option<&str> {
+    pub(super) fn error(&self, now: Time) -> Option<&str> {
         self.error.as_ref().filter(|(_, at, _)| now < at + SURVIVED).map(|(.., error)| &**error)
     }
 
     /// The error that the process has just logged, unless [`Printed::error`] says why it ends.
-    pub fn logged_error(&self, now: Time) -> Option<&str> {
+    pub(super) fn logged_error(&self, now: Time) -> Option<&str> {
         let (at, logged) = self.logged.as_ref().filter(|_| self.error(now).is_none_or(only_says_exit))?;
         (now < at + SURVIVED).then_some(logged)
     }
@@ -122,12 +122,12 @@ impl Printed {
         self.memory_report.as_deref().filter(|report| now < report.at + SURVIVED)
     }
 
-    pub fn last_line(&self) -> Option<&str> {
+    pub(super) fn last_line(&self) -> Option<&str> {
         self.lines.back().map(|line| line.trim())
     }
 
     /// The last lines, each indented on a line of its own, after the error if that is not among them.
-    pub fn excerpt(&self) -> String {
+    pub(super) fn excerpt(&self) -> String {
         let is_shown = |error: &&String| self.lines.iter().any(|line| line.contains(&**error));
         let error = self.error.as_ref().map(|(.., error)| error).filter(|error| !is_shown(error));
         error.into_iter().chain(&self.lines).flat_map(|line| ["\n    | ".into(), untabbed(line)]).collect()

@@ -97,17 +97,17 @@ pub(super) struct Failure {
 }
 
 impl Failure {
-    pub fn of(error: impl Into<String>) -> Failure {
+    pub(super) fn of(error: impl Into<String>) -> Failure {
         Failure { errors: vec![error.into()], ..Failure::default() }
     }
 
-    pub fn assertion(&self) -> Option<&str> {
+    pub(super) fn assertion(&self) -> Option<&str> {
         let is_of_pytest = |error: &str| error.starts_with("assert ") || error.split(':').next() == Some("Failed");
         self.errors.iter().map(|it| &**it).find(|it| is_assertion(it) || is_of_pytest(it))
     }
 
     /// The texts of a failed assertion, one of which an expected error has to spell out. `None` for other errors.
-    pub fn stated(&self) -> Option<Vec<&str>> {
+    pub(super) fn stated(&self) -> Option<Vec<&str>> {
         if self.is_of_perl && !self.error().starts_with("died: ") {
             return Some(vec![&self.name, self.error()]);
         }
@@ -115,17 +115,17 @@ impl Failure {
     }
 
     /// The error that names it. An assertion says more than an error of the clean-up that follows it.
-    pub fn error(&self) -> &str {
+    pub(super) fn error(&self) -> &str {
         self.assertion().unwrap_or(self.errors.last().unwrap_or(&self.first_line))
     }
 
     /// Whether a fault may have caused it. `follows_failed_call` holds for its process.
-    pub fn may_be_of_fault(&self, follows_failed_call: bool) -> bool {
+    pub(super) fn may_be_of_fault(&self, follows_failed_call: bool) -> bool {
         self.assertion().is_none() && (self.follows_failed_call.unwrap_or(follows_failed_call) || self.is(is_refusal))
     }
 
     /// Whether it is that of a fixture which need not survive faults. An assertion counts only after a failed call.
-    pub fn is_excused_fixture(&self, has_failed_call: bool) -> bool {
+    pub(super) fn is_excused_fixture(&self, has_failed_call: bool) -> bool {
         let is_explained = self.follows_failed_call.unwrap_or(has_failed_call && !self.is_of_clean_up);
         self.is_of_fixture && (self.assertion().is_none() || is_explained)
     }
@@ -137,7 +137,7 @@ impl Failure {
     }
 
     /// Whether its error, or one that has led to it, is of this kind.
-    pub fn is(&self, kind: impl Fn(&str) -> bool) -> bool {
+    pub(super) fn is(&self, kind: impl Fn(&str) -> bool) -> bool {
         kind(self.error()) || self.assertion().is_none() && self.errors.iter().any(|error| kind(error))
     }
 }
@@ -169,18 +169,18 @@ pub(super) struct Failures {
 
 impl Failures {
     /// The tests that have failed, in their order.
-    pub fn of_tests(&self) -> &[Failure] {
+    pub(super) fn of_tests(&self) -> &[Failure] {
         if self.stated.is_empty() { &self.printed } else { &self.stated }
     }
 
     /// The errors that have led to this last exception of a plain program, and the exception.
-    pub fn chain_of(&self, error: &str) -> Failure {
+    pub(super) fn chain_of(&self, error: &str) -> Failure {
         let is_known = self.loose.last().is_some_and(|last| last == error);
         if is_known { Failure { errors: self.loose.clone(), ..Failure::default() } } else { Failure::of(error) }
     }
 
     /// `follows_failed_call` says that the process has just seen a call fail.
-    pub fn read(&mut self, line: &str, follows_failed_call: bool) {
+    pub(super) fn read(&mut self, line: &str, follows_failed_call: bool) {
         if let Some(failure) = line.strip_prefix(STATED).and_then(|it| serde_json::from_str(it).ok()) {
             return add(&mut self.stated, Failure { follows_failed_call: Some(follows_failed_call), ..failure });
         }

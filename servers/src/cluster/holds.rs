@@ -11,7 +11,7 @@ use super::shared::Shared;
 use crate::kernel::Orders;
 
 impl Run {
-    pub fn order_holds(&mut self, named: ActionKind) {
+    pub(super) fn order_holds(&mut self, named: ActionKind) {
         let orders = &mut self.lasting.holds;
         orders.version += u64::from(match named {
             ActionKind::HoldIn { name, duration } => orders.holds.insert(name, duration) != Some(duration),
@@ -21,7 +21,7 @@ impl Run {
     }
 
     /// A test that never sleeps ends while its machine boots, before the world carries out the actions of time 0.
-    pub fn order_first_holds(&mut self, case: &Case, shared: &Shared) {
+    pub(super) fn order_first_holds(&mut self, case: &Case, shared: &Shared) {
         for action in case.actions.iter().take_while(|it| !matches!(it.what, ActionKind::Branch { .. })) {
             if action.what.is_named() && action.when == When::At(0) && self.window.is_none() {
                 self.order_holds(action.what);

@@ -27,7 +27,7 @@ static TEST_PASSED: CustomKind<0> = CustomKind::new("test passed", []);
 
 impl Cluster {
     /// Whether this invariant needs something that the file of the cluster does not name.
-    pub fn is_blind_to(&self, invariant: &str) -> bool {
+    pub(super) fn is_blind_to(&self, invariant: &str) -> bool {
         match invariant {
             OneLeader::NAME => !self.keys.observations.has_terms(),
             OneLog::NAME => self.keys.observations.commits.is_none(),
@@ -42,7 +42,7 @@ impl Cluster {
     }
 
     /// Why this invariant has seen no data, if the reason is in the lines that processes print.
-    pub fn why_no_data(&self, invariant: &str) -> Option<&'static str> {
+    pub(super) fn why_no_data(&self, invariant: &str) -> Option<&'static str> {
         match invariant {
             OneLeader::NAME => Some("no line matched the pattern `leads`"),
             OneLog::NAME => Some("no line matched the pattern `commits`"),

@@ -15,7 +15,7 @@ const ERRORS_MAX: usize = 3;
 pub(super) struct LastWords(BTreeMap<u8, (Vec<String>, String)>);
 
 impl LastWords {
-    pub fn add(&mut self, machine: ReplicaId, line: &str) {
+    pub(super) fn add(&mut self, machine: ReplicaId, line: &str) {
         let (errors, last) = self.0.entry(machine.0).or_default();
         *last = format!("{:.LINE_MAX$}", untabbed(line));
         let error = error_in(last);
@@ -25,7 +25,7 @@ impl LastWords {
     }
 
     /// The lines below the names of their machines.
-    pub fn excerpt(&self, roster: &Roster) -> String {
+    pub(super) fn excerpt(&self, roster: &Roster) -> String {
         let mut text = String::new();
         for (machine, (errors, last)) in &self.0 {
             text.extend(["\n", &roster.name(*machine), " printed:"]);

@@ -12,18 +12,18 @@ pub(super) struct Leader {
 }
 
 impl Leader {
-    pub fn node(&self) -> Option<u8> {
+    pub(super) fn node(&self) -> Option<u8> {
         self.node
     }
 
     /// Takes in a line that a node has printed. Returns whether the node has announced that it leads.
-    pub fn hear(&mut self, node: u8, line: &str, patterns: &Patterns) -> bool {
+    pub(super) fn hear(&mut self, node: u8, line: &str, patterns: &Patterns) -> bool {
         let claim = patterns.claim(line).filter(|claim| claim.term >= self.term);
         claim.map(|claim| (self.node, self.term) = (Some(node), claim.term)).is_some()
     }
 
     /// Takes in the output of the command. Returns whether its last line has the address or the name of a node.
-    pub fn read(&mut self, printed: &Printed, nodes: u8) -> bool {
+    pub(super) fn read(&mut self, printed: &Printed, nodes: u8) -> bool {
         let mut words =
             printed.last_line().unwrap_or_default().split(|it: char| !it.is_ascii_alphanumeric() && it != '.');
         let named = |word| (0..nodes).find(|id| word == format!("n{id}") || word == address_of(*id).to_string());

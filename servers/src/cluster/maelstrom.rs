@@ -54,12 +54,12 @@ pub(super) struct Endpoint {
 }
 
 impl Endpoint {
-    pub fn new(place: Place, has_topology: bool, services: Rc<RefCell<Services>>) -> Self {
+    pub(super) fn new(place: Place, has_topology: bool, services: Rc<RefCell<Services>>) -> Self {
         Endpoint { place, has_topology, greeting: VecDeque::new(), services, travelling: BTreeMap::new(), sent: 0 }
     }
 
     /// A new process of the node has started. Returns its first line.
-    pub fn greet(&mut self) -> String {
+    pub(super) fn greet(&mut self) -> String {
         let Place { id, nodes, .. } = self.place;
         let names: Vec<_> = (0..nodes).map(name).collect();
         self.greeting = [json!({"type": "init", "msg_id": 1, "node_id": name(id), "node_ids": names})].into();
@@ -71,12 +71,12 @@ impl Endpoint {
     }
 
     /// The type of the request of the greeting that the node has not answered yet.
-    pub fn unanswered(&self) -> Option<&str> {
+    pub(super) fn unanswered(&self) -> Option<&str> {
         self.greeting.front()?["type"].as_str()
     }
 
     /// The line for a client's request.
-    pub fn request(&self, client: u16, ticket: u64, mut body: Value) -> String {
+    pub(super) fn request(&self, client: u16, ticket: u64, mut body: Value) -> String {
         body["msg_id"] = ticket.into();
         self.line(&format!("c{}", u32::from(client) + 1), &body)
     }
@@ -85,7 +85,7 @@ impl Endpoint {
         json!({"src": source, "dest": name(self.place.id), "body": body}).to_string()
     }
 
-    pub fn route(&mut self, line: &str, now: Time) -> Routed {
+    pub(super) fn route(&mut self, line: &str, now: Time) -> Routed {
         if line.trim().is_empty() || line.starts_with(SDK_BANNER) {
             return Routed::Handled;
         }
@@ -122,12 +122,12 @@ impl Endpoint {
     }
 
     /// When the next message to or from a service arrives.
-    pub fn deadline(&self) -> Option<Time> {
+    pub(super) fn deadline(&self) -> Option<Time> {
         self.travelling.keys().next().map(|(due, _)| *due)
     }
 
     /// Lets the services handle the requests that have arrived. Returns the replies that have reached the node.
-    pub fn arrivals(&mut self, now: Time) -> Vec<String> {
+    pub(super) fn arrivals(&mut self, now: Time) -> Vec<String> {
         let mut replies = Vec::new();
         while let Some(first) = self.travelling.first_entry().filter(|first| first.key().0 <= now) {
             match first.remove() {

@@ -24,7 +24,7 @@ pub(super) struct MemoryReport {
 
 impl MemoryReport {
     /// The report that this line begins.
-    pub fn begun_by(line: &str, at: Time) -> Option<MemoryReport> {
+    pub(super) fn begun_by(line: &str, at: Time) -> Option<MemoryReport> {
         let report = MemoryReport { at, function: None, needs_abort: false, stacks: None };
         if line.starts_with("[signal SIG") {
             return Some(MemoryReport { stacks: Some(0), ..report });
@@ -36,12 +36,12 @@ impl MemoryReport {
         OF_GLIBC.iter().any(|start| line.starts_with(start)).then_some(MemoryReport { needs_abort: true, ..report })
     }
 
-    pub fn counts(&self, has_aborted: bool) -> bool {
+    pub(super) fn counts(&self, has_aborted: bool) -> bool {
         has_aborted || !self.needs_abort
     }
 
     /// Reads a later line.
-    pub fn add(&mut self, line: &str) {
+    pub(super) fn add(&mut self, line: &str) {
         let Some(stacks) = &mut self.stacks else { return };
         *stacks = stacks.saturating_add(line.starts_with("goroutine ").into());
         let call = line.rsplit_once('(').filter(|_| *stacks == 1 && line.ends_with(')'));

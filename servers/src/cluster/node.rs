@@ -54,7 +54,7 @@ pub(super) enum Version {
 }
 
 impl Version {
-    pub fn is_out(self) -> bool {
+    pub(super) fn is_out(self) -> bool {
         matches!(self, Version::Removed | Version::Halted)
     }
 }
@@ -154,7 +154,7 @@ pub(super) struct Ended {
 }
 
 impl Ended {
-    pub fn has_succeeded(&self) -> bool {
+    pub(super) fn has_succeeded(&self) -> bool {
         self.how == Exit::Own(Ending::Exited(0))
     }
 }
@@ -232,7 +232,7 @@ impl Disk {
 
 impl Node {
     /// One of `machines` machines, without a process.
-    pub fn new(
+    pub(super) fn new(
         shared: &Shared,
         (place, machines): (Place, u8),
         Disk { mut files, version, is_prepared, memory }: Disk,
@@ -281,13 +281,13 @@ impl Node {
     }
 
     /// Copies the machine with its processes, for another run.
-    pub fn copy(&self) -> Result<Node, String> {
+    pub(super) fn copy(&self) -> Result<Node, String> {
         let (machine, processes, offsets) = (self.machine.snapshot()?, self.processes.clone(), self.offsets.clone());
         Ok(Node { shared: self.shared.clone(), machine, processes, offsets, endpoint: self.endpoint.clone(), ..*self })
     }
 
     /// The machine stops, with a power failure or with a kill of all its processes.
-    pub fn crash(mut self, loses_power: bool) -> Disk {
+    pub(super) fn crash(mut self, loses_power: bool) -> Disk {
         if !self.is_prepared {
             return Disk::new(self.cluster, self.place, self.version);
         }
@@ -296,7 +296,7 @@ impl Node {
         Disk { files, version: self.version, is_prepared: true, memory: (port.notes, port.sdk.drawn) }
     }
 
-    pub fn set_clocks(&mut self, monotonic: Time, wall: Time) {
+    pub(super) fn set_clocks(&mut self, monotonic: Time, wall: Time) {
         self.now = monotonic;
         self.machine.set_clocks(monotonic + self.lead(), wall + self.lead());
     }
@@ -306,7 +306,7 @@ impl Node {
     }
 
     /// Starts the servers that are not running. On a new disk, the commands of `prepare` come first.
-    pub fn start_servers(&mut self) -> Result<(), String> {
+    pub(super) fn start_servers(&mut self) -> Result<(), String> {
         let Place { id, nodes, .. } = self.place;
         if id >= nodes || self.version == Version::Removed {
             self.is_prepared = id >= nodes;
@@ -346,16 +346,16 @@ impl Node {
     }
 
     /// A command has made the files on which the node starts next. They are durable, as those of `prepare` are.
-    pub fn keep_files(&mut self) {
+    pub(super) fn keep_files(&mut self) {
         self.machine.files().settle();
         (self.is_prepared, self.version) = (true, Version::Halted);
     }
 
-    pub fn is_prepared(&self) -> bool {
+    pub(super) fn is_prepared(&self) -> bool {
         self.is_prepared
     }
 
-    pub fn start_command(
+    pub(super) fn start_command(
         &mut self,
         command: &'static Command,
         target: Option<u8>,
@@ -365,12 +365,12 @@ impl Node {
     }
 
     /// Counts its [work](Node::work) from now on.
-    pub fn begin_work(&mut self) {
+    pub(super) fn begin_work(&mut self) {
         (self.work, self.calls) = Default::default();
     }
 
     /// Starts the driver or the test.
-    pub fn start_driver(&mut self) -> Result<(), String> {
+    pub(super) fn start_driver(&mut self) -> Result<(), String> {
         let keys = &self.cluster.keys;
         let purpose = if keys.is_test { Purpose::Test } else { Purpose::Driver };
         let Some(command) = &keys.driver else { return Ok(()) };
@@ -383,7 +383,7 @@ impl Node {
         Ok(())
     }
 
-    pub fn work(&self) -> Work {
+    pub(super) fn work(&self) -> Work {
         self.work
     }
 
@@ -433,17 +433,17 @@ impl Node {
         self.processes.iter().find(|(_, process)| is_wanted(&process.job)).map(|(id, _)| *id)
     }
 
-    pub fn server(&self, position: usize) -> Option<Id> {
+    pub(super) fn server(&self, position: usize) -> Option<Id> {
         self.find(|job| matches!(job, Job::Server(own) if *own == position))
     }
 
     /// Whether the node's own process and all its sidecars run.
-    pub fn runs(&self) -> bool {
+    pub(super) fn runs(&self) -> bool {
         (0..=self.cluster.role(self.place.id, self.place.nodes).sidecars.0.len()).all(|it| self.server(it).is_some())
     }
 
     /// The node's own process and its sidecars.
-    pub fn servers(&self) -> Vec<Id> {
+    pub(super) fn servers(&self) -> Vec<Id> {
         self.processes.iter().filter(|(_, it)| matches!(it.job, Job::Server(_))).map(|(id, _)| *id).collect()
     }
 
@@ -453,12 +453,12 @@ impl Node {
         }
     }
 
-    pub fn kill_servers(&mut self) {
+    pub(super) fn kill_servers(&mut self) {
         self.kill(|job| matches!(job, Job::Server(_)));
     }
 
     /// Kills these commands, and what is left of their descendants.
-    pub fn kill_commands(&mut self, commands: &[Id]) {
+    pub(super) fn kill_commands(&mut self, commands: &[Id]) {
         for id in commands {
             self.processes.remove(id);
             self.machine.kill(*id);
@@ -466,7 +466,7 @@ impl Node {
     }
 
     /// Kills the command that runs for this purpose, if there is one, and returns it as a failure.
-    pub fn abort(&mut self, purpose: Purpose) -> Option<Ended> {
+    pub(super) fn abort(&mut self, purpose: Purpose) -> Option<Ended> {
         let id = self.find(|job| matches!(job, Job::Command(own) if *own == purpose))?;
         self.machine.kill(id);
         // The ends of its connections say nothing about the servers.
@@ -505,19 +505,19 @@ impl Node {
         }
     }
 
-    pub fn name(&self) -> String {
+    pub(super) fn name(&self) -> String {
         self.cluster.host_name(self.place.id)
     }
 
     /// Its processes, but for clients that have no request.
-    pub fn waiting(&self) -> Vec<Waiting> {
+    pub(super) fn waiting(&self) -> Vec<Waiting> {
         let busy =
             self.processes.iter().filter(|(_, it)| !matches!(&it.job, Job::Client(it) if it.guaranteed.is_none()));
         self.machine.waiting(&busy.map(|(id, _)| *id).collect::<Vec<_>>())
     }
 
     /// The last lines of each process, and what its threads wait for. Each line begins with a newline.
-    pub fn diagnosis(&self) -> String {
+    pub(super) fn diagnosis(&self) -> String {
         let mut text = String::new();
         for (id, Process { command, printed, .. }) in &self.processes {
             let words = self.machine.text(command.words.join(" ").as_bytes());
@@ -529,18 +529,18 @@ impl Node {
     }
 
     /// The request of Maelstrom's greeting that the node has not answered.
-    pub fn ungreeted(&self) -> Option<&str> {
+    pub(super) fn ungreeted(&self) -> Option<&str> {
         self.endpoint.as_ref()?.unanswered()
     }
 
     /// Whether this client of the world has a process here.
-    pub fn has_session(&self, client: u16) -> bool {
+    pub(super) fn has_session(&self, client: u16) -> bool {
         self.find(|job| matches!(job, Job::Client(it) if it.owner == Some(client))).is_some()
     }
 
     /// Passes a request on. Each client of the world has a process of its own, which is replaced if it still owes a reply.
     /// The set-up asks without a client, and the first client takes that process over.
-    pub fn ask(&mut self, client: Option<u16>, ticket: u64, request: Value) -> Result<(), String> {
+    pub(super) fn ask(&mut self, client: Option<u16>, ticket: u64, request: Value) -> Result<(), String> {
         if let Some(endpoint) = &self.endpoint {
             self.tell(&endpoint.request(client.unwrap_or(0), ticket, request));
             return Ok(());
@@ -562,7 +562,7 @@ impl Node {
     }
 
     /// Gives a step to the command that waits for one. No bytes stand for the end of the steps.
-    pub fn give_step(&mut self, command: Id, bytes: &[u8]) {
+    pub(super) fn give_step(&mut self, command: Id, bytes: &[u8]) {
         self.machine.give_step(command, bytes);
         if let Some(Process { steps, .. }) = self.processes.get_mut(&command) {
             *if bytes.is_empty() { &mut steps.has_seen_end } else { &mut steps.has_seen_step } = true;
@@ -576,7 +576,7 @@ impl Node {
         }
     }
 
-    pub fn receive(&mut self, source: u8, message: Message) {
+    pub(super) fn receive(&mut self, source: u8, message: Message) {
         match message {
             Message::Packet(packet) => {
                 self.received += u64::from(packet.is_traffic() && packet.source.ip() != packet.target.ip());
@@ -588,7 +588,7 @@ impl Node {
     }
 
     /// When the machine has to run again. A timer of a process may be late by the `slack` of the cluster.
-    pub fn deadline(&self) -> Option<Time> {
+    pub(super) fn deadline(&self) -> Option<Time> {
         let soonest = self.now + self.cluster.slack();
         let timers = self.machine.deadline().map(|deadline| deadline.saturating_sub(self.lead()).max(soonest));
         timers.into_iter().chain(self.endpoint.as_ref().and_then(Endpoint::deadline)).min()
@@ -598,7 +598,7 @@ impl Node {
     ///
     /// # Errors
     /// Why the run cannot go on: something is not simulated, or a client breaks the protocol.
-    pub fn run(&mut self, events: &mut Vec<Event>) -> Result<bool, Halt> {
+    pub(super) fn run(&mut self, events: &mut Vec<Event>) -> Result<bool, Halt> {
         for line in self.endpoint.as_mut().map(|endpoint| endpoint.arrivals(self.now)).unwrap_or_default() {
             self.tell(&line);
         }

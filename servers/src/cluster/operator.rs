@@ -46,7 +46,7 @@ pub(super) enum Task {
 
 impl Task {
     /// The name of its command; empty if it has none.
-    pub fn name(self) -> &'static str {
+    pub(super) fn name(self) -> &'static str {
         match self {
             Task::Run(name, _) => name,
             Task::BackUp(_) => "backup",
@@ -88,7 +88,7 @@ pub(super) struct OperatorStep {
 }
 
 impl OperatorStep {
-    pub fn new(task: Task, (machine, target): (u8, u8), duty: Duty) -> OperatorStep {
+    pub(super) fn new(task: Task, (machine, target): (u8, u8), duty: Duty) -> OperatorStep {
         OperatorStep {
             task,
             target,
@@ -103,13 +103,13 @@ impl OperatorStep {
     }
 
     /// Whether it restarts a node of a cluster that goes on serving.
-    pub fn is_rolling(&self) -> bool {
+    pub(super) fn is_rolling(&self) -> bool {
         self.duty == Duty::Procedure
             && matches!(self.task, Task::Upgrade | Task::Start(Version::RolledBack) | Task::Restart)
     }
 
     /// Whether such a step has sent its `SIGTERM`.
-    pub fn is_stopping(&self) -> bool {
+    pub(super) fn is_stopping(&self) -> bool {
         self.is_rolling() && self.began.is_some()
     }
 }
@@ -144,7 +144,7 @@ pub(super) struct Operator {
 
 impl Operator {
     /// Plans the steps of an action, in a cluster of this many nodes. `target` is the node that the action aims at.
-    pub fn plan(
+    pub(super) fn plan(
         &mut self,
         (cluster, nodes): (&'static Cluster, u8),
         what: ActionKind,
@@ -201,17 +201,17 @@ impl Operator {
         Ok(())
     }
 
-    pub fn has_procedure(&self) -> bool {
+    pub(super) fn has_procedure(&self) -> bool {
         self.steps.iter().any(|step| step.duty == Duty::Procedure)
     }
 
-    pub fn is_overworked(&self) -> bool {
+    pub(super) fn is_overworked(&self) -> bool {
         let of_procedures = self.steps.iter().filter(|step| step.duty == Duty::Procedure).count();
         self.steps.len() - of_procedures >= STEPS_MAX || of_procedures >= PROCEDURE_STEPS_MAX
     }
 
     /// The faults have ended.
-    pub fn heal(&mut self, cluster: (&'static Cluster, u8), leader: Option<u8>) {
+    pub(super) fn heal(&mut self, cluster: (&'static Cluster, u8), leader: Option<u8>) {
         // The last commands of templates expect a cluster that nobody disturbs.
         let is_calm = cluster.0.keys.templates.is_some();
         self.steps
@@ -226,24 +226,24 @@ impl Operator {
     }
 
     /// Whether all nodes are members, and no step is left.
-    pub fn is_idle(&self) -> bool {
+    pub(super) fn is_idle(&self) -> bool {
         self.outside.is_none() && self.step().is_none()
     }
 
     /// The step that is due.
-    pub fn step(&self) -> Option<OperatorStep> {
+    pub(super) fn step(&self) -> Option<OperatorStep> {
         self.steps.front().copied()
     }
 
     /// Whether this node is on its way out of the cluster. It may then end by itself.
-    pub fn is_leaving(&self, node: u8) -> bool {
+    pub(super) fn is_leaving(&self, node: u8) -> bool {
         self.steps
             .front()
             .is_some_and(|step| step.target == node && step.duty == Duty::Members && !matches!(step.task, Task::Join))
     }
 
     /// An attempt of the step that is due begins.
-    pub fn begin(&mut self, now: Time) {
+    pub(super) fn begin(&mut self, now: Time) {
         let Some(step) = self.steps.front_mut() else { return };
         (step.began, self.healthy_since) = (Some(now), None);
         if step.failures == 0 {
@@ -259,7 +259,7 @@ impl Operator {
 
     /// Makes the repetitions due, if the cluster still has the data and the version with which their commands have
     /// worked. Returns whether there are any.
-    pub fn repeat_commands(&mut self, is_sound: bool) -> bool {
+    pub(super) fn repeat_commands(&mut self, is_sound: bool) -> bool {
         let all = std::mem::take(&mut self.repetitions);
         let are_due = !all.is_empty() && is_sound && !self.has_other_version && !self.is_rebuilt;
         self.steps.extend(all.into_iter().filter(|_| are_due));
@@ -267,7 +267,7 @@ impl Operator {
     }
 
     /// An attempt has timed out after the faults. Returns whether its command hangs.
-    pub fn times_out(&mut self) -> bool {
+    pub(super) fn times_out(&mut self) -> bool {
         self.steps.front_mut().is_some_and(|step| {
             step.timeouts += 1;
             step.timeouts >= TIMEOUTS_OF_A_HANG
@@ -275,13 +275,13 @@ impl Operator {
     }
 
     /// The step that is due need not succeed.
-    pub fn give_up(&mut self) {
+    pub(super) fn give_up(&mut self) {
         self.steps.front_mut().into_iter().for_each(|step| step.duty = Duty::Attempt);
         self.has_given_up = true;
     }
 
     /// The step that is due has ended.
-    pub fn done(&mut self, has_succeeded: bool, (cluster, nodes): (&Cluster, u8), leader: Option<u8>) {
+    pub(super) fn done(&mut self, has_succeeded: bool, (cluster, nodes): (&Cluster, u8), leader: Option<u8>) {
         let is_repeated = |step: &&mut OperatorStep| !has_succeeded && (step.duty != Duty::Attempt || self.insists);
         let Some(step) = self.steps.front_mut().filter(is_repeated) else {
             self.steps.pop_front();

@@ -25,7 +25,7 @@ fn in_turn(node: u8, task: Task) -> OperatorStep {
 
 impl Operator {
     /// Plans a procedure that aims at this node. `is_whole` says that no node has lost data or is cut off for good.
-    pub fn plan_procedure(
+    pub(super) fn plan_procedure(
         &mut self,
         (cluster, nodes): (&'static Cluster, u8),
         (named, target): (ActionKind, u8),

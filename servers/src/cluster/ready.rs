@@ -59,7 +59,7 @@ impl Originals {
     const KEPT_MAX: usize = 2;
 
     /// A ready cluster for one run. If there is no copy yet, the run gets the processes of the set-up itself.
-    pub fn next(&mut self, shared: &Shared, size: (u8, u8), keeps_calls: bool) -> Result<Ready, String> {
+    pub(super) fn next(&mut self, shared: &Shared, size: (u8, u8), keeps_calls: bool) -> Result<Ready, String> {
         let kind = (size, shared.setup_end.get());
         if let Some(place) = self.kept.iter().position(|(own, _)| *own == kind) {
             let (_, mut original) = self.kept.remove(place);
@@ -76,7 +76,7 @@ impl Originals {
     }
 
     /// Sets a cluster up, and keeps a copy of it for later runs.
-    pub fn set_up(&mut self, shared: &Shared, size: (u8, u8), keeps_calls: bool) -> Result<Setup, String> {
+    pub(super) fn set_up(&mut self, shared: &Shared, size: (u8, u8), keeps_calls: bool) -> Result<Setup, String> {
         shared.services.take();
         let setup = Setup::run(shared, size.0, size.1, keeps_calls)?;
         let kind = (size, shared.setup_end.get());

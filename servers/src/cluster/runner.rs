@@ -14,7 +14,6 @@ use sim::protocol::property::{Met, Properties};
 use sim::{Case, Outcome, RunOptions, Runner, Verdict, World};
 
 use super::deployment::Site;
-use super::replica::Servers;
 use super::{hang, trial};
 use crate::process::Pinned;
 
@@ -27,7 +26,7 @@ pub(super) struct ClusterRunner {
 }
 
 impl ClusterRunner {
-    pub fn new(site: Site, refused: fn(&str)) -> Self {
+    pub(super) fn new(site: Site, refused: fn(&str)) -> Self {
         let site = Rc::new(site);
         ClusterRunner { world: site.world(), site, properties: Vec::new(), refused }
     }

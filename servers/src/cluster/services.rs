@@ -54,7 +54,7 @@ fn apply(request: &Value, held: Option<&Value>) -> (Value, Option<Value>) {
 
 impl Services {
     /// The body of the reply to a node's request.
-    pub fn serve(&mut self, service: &str, node: u8, request: &Value) -> Value {
+    pub(super) fn serve(&mut self, service: &str, node: u8, request: &Value) -> Value {
         let key = request["key"].to_string();
         let mut reply = match service {
             "lin-kv" => {
@@ -74,7 +74,7 @@ impl Services {
         reply
     }
 
-    pub fn below(&mut self, bound: u64) -> u64 {
+    pub(super) fn below(&mut self, bound: u64) -> u64 {
         self.draws += 1;
         below(prf(self.seed, self.draws, 0, 0), bound)
     }

@@ -70,7 +70,7 @@ pub(super) struct Answer {
 }
 
 impl Seen {
-    pub fn has_traffic_after_setup(&self) -> bool {
+    pub(super) fn has_traffic_after_setup(&self) -> bool {
         self.traffic.last().zip(self.driver_complete).is_some_and(|((last, _), complete)| *last >= complete)
     }
 }
@@ -101,7 +101,7 @@ impl Setup {
     ///
     /// # Errors
     /// What went wrong, with the last lines of the process and a hint.
-    pub fn run(shared: &Shared, nodes: u8, machines: u8, keeps_calls: bool) -> Result<Setup, String> {
+    pub(super) fn run(shared: &Shared, nodes: u8, machines: u8, keeps_calls: bool) -> Result<Setup, String> {
         let _pinned = Pinned::anywhere();
         let (cluster, stage) = (shared.cluster, Stage::new(shared, nodes, machines));
         let (leader, seen, kept, restarts, tickets, replies, client_trouble) = Default::default();
@@ -180,7 +180,7 @@ impl Setup {
     }
 
     /// Starts the driver or the test, if there is one.
-    pub fn start_driver(&mut self) -> Result<(), String> {
+    pub(super) fn start_driver(&mut self) -> Result<(), String> {
         if self.cluster.keys.driver.is_some() { self.stage.node(self.nodes).start_driver() } else { Ok(()) }
     }
 
@@ -289,7 +289,12 @@ impl Setup {
     }
 
     /// Sends these nodes the requests in turn, again and again, for at most `span`. Returns the first nodes that serve one.
-    pub fn first_to_serve(&mut self, nodes: &[u8], requests: &[Value], span: Time) -> Result<Option<Vec<u8>>, String> {
+    pub(super) fn first_to_serve(
+        &mut self,
+        nodes: &[u8],
+        requests: &[Value],
+        span: Time,
+    ) -> Result<Option<Vec<u8>>, String> {
         let (begin, first_ticket) = (self.stage.now, self.tickets + 1);
         let mut due: Vec<Time> = vec![begin; self.stage.nodes.len()];
         let mut served = Vec::new();
@@ -330,7 +335,7 @@ impl Setup {
     }
 
     /// Goes on to the next moment. Returns the replies, and the clients and commands that have ended.
-    pub fn step(&mut self, limit: Time) -> Result<Vec<(u8, Event)>, String> {
+    pub(super) fn step(&mut self, limit: Time) -> Result<Vec<(u8, Event)>, String> {
         for (_, id) in self.restarts.extract_if(.., |(due, _)| *due <= self.stage.now).collect::<Vec<_>>() {
             self.stage.node(id).start_servers()?;
         }
@@ -438,7 +443,7 @@ impl Setup {
     }
 
     /// What each process of the cluster is doing, for the error of a start that hangs.
-    pub fn diagnosis(&self) -> String {
+    pub(super) fn diagnosis(&self) -> String {
         self.stage.nodes.iter().map(Node::diagnosis).collect::<String>()
             + "\n`--trace-calls FILE` lists all system calls."
     }

@@ -26,7 +26,7 @@ pub(super) struct SetupProgress {
 }
 
 impl SetupProgress {
-    pub fn start() -> Self {
+    pub(super) fn start() -> Self {
         SetupProgress::telling(Duration::from_secs(if stderr().is_terminal() { 3 } else { 10 }), tell)
     }
 
@@ -46,7 +46,7 @@ impl SetupProgress {
         SetupProgress { awaited, shown, _running: running }
     }
 
-    pub fn update(&self, now: Time) {
+    pub(super) fn update(&self, now: Time) {
         *self.shown.lock().unwrap_or_else(PoisonError::into_inner) = (now, self.awaited);
         publish(Some(self.awaited));
     }

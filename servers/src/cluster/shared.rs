@@ -35,12 +35,12 @@ pub(super) struct Shared {
 }
 
 impl Shared {
-    pub fn new(cluster: &'static Cluster) -> Shared {
+    pub(super) fn new(cluster: &'static Cluster) -> Shared {
         Shared { cluster, services: Rc::default(), setup_end: Rc::default(), spares: Rc::default(), survey: None }
     }
 
     /// Starts a copy of the spare client of a place. Returns `None` if there is no spare.
-    pub fn copy_client(
+    pub(super) fn copy_client(
         &self,
         machine: &mut Machine,
         (place, machines): (Place, u8),

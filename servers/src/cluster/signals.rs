@@ -35,12 +35,12 @@ pub(super) enum Signal {
 }
 
 impl Signal {
-    pub fn in_line(line: &str) -> Option<Signal> {
+    pub(super) fn in_line(line: &str) -> Option<Signal> {
         let is_complete = line.trim_end() == "vopr setup_complete";
         is_complete.then_some(Signal::SetupComplete).or(cue_in(line).map(|_| Signal::Cue))
     }
 
-    pub fn of_antithesis(line: &[u8]) -> Option<Signal> {
+    pub(super) fn of_antithesis(line: &[u8]) -> Option<Signal> {
         let entry: Value = serde_json::from_slice(line).ok()?;
         if let Some(seconds) = entry["vopr_stop_faults"].as_str() {
             let seconds = seconds.parse().unwrap_or(CALM_SECONDS_MAX).min(CALM_SECONDS_MAX);

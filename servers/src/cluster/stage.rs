@@ -28,7 +28,7 @@ pub(super) struct Stage {
 
 impl Stage {
     /// The machines have the same seeds in every run. So a set-up that has worked once works always.
-    pub fn new(shared: &Shared, nodes: u8, machines: u8) -> Stage {
+    pub(super) fn new(shared: &Shared, nodes: u8, machines: u8) -> Stage {
         let node = |id| {
             let (place, seed) = (Place::of(id, nodes), sim::base::random::prf(0, id.into(), 0, 0));
             Node::new(shared, (place, machines), Disk::new(shared.cluster, place, Version::First), seed)
@@ -52,13 +52,13 @@ impl Stage {
     }
 
     /// A machine, to give it input or a process. The next step runs it at the present time.
-    pub fn node(&mut self, id: u8) -> &mut Node {
+    pub(super) fn node(&mut self, id: u8) -> &mut Node {
         self.has_run = false;
         &mut self.nodes[usize::from(id)]
     }
 
     /// Goes on to the next moment at which something happens, but not past `limit`. Returns the events of that moment.
-    pub fn step(&mut self, limit: Time) -> Result<Vec<(u8, Event)>, String> {
+    pub(super) fn step(&mut self, limit: Time) -> Result<Vec<(u8, Event)>, String> {
         if std::mem::replace(&mut self.has_run, true) {
             self.advance(limit);
         }

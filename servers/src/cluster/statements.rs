@@ -54,7 +54,7 @@ pub(super) struct Statement {
 
 impl Statement {
     /// The statement in a printed line; `None` if the line is none, and an error if it only begins like one.
-    pub fn in_line(line: &str) -> Option<Result<Statement, String>> {
+    pub(super) fn in_line(line: &str) -> Option<Result<Statement, String>> {
         let line = without_colours(line);
         let (kind, value, rest) = parts(&line)?;
         let (message, details) = rest.split_once('\t').unwrap_or((rest, ""));
@@ -69,7 +69,7 @@ impl Statement {
     }
 
     /// The statement in a line of any logger. Prose has no value, and source code and a shell's trace only quote one.
-    pub fn in_log_line(line: &str) -> Option<Result<Statement, String>> {
+    pub(super) fn in_log_line(line: &str) -> Option<Result<Statement, String>> {
         let line = without_colours(line);
         line.match_indices("vopr ").find_map(|(start, _)| {
             let (prefix, rest) = line.split_at(start);
@@ -90,7 +90,7 @@ impl Statement {
     }
 
     /// The statement in a line that an Antithesis SDK has written. Other lines mark an event.
-    pub fn of_antithesis(line: &[u8]) -> Option<Result<Statement, String>> {
+    pub(super) fn of_antithesis(line: &[u8]) -> Option<Result<Statement, String>> {
         let statement = match serde_json::from_slice::<Value>(line) {
             Ok(entry) => Statement::of_assertion(entry.get("antithesis_assert")?),
             Err(_) if line.starts_with(b"{\"antithesis_assert\"") => None,
@@ -119,30 +119,30 @@ impl Statement {
     }
 
     /// Whether the statement is one that can fail.
-    pub fn is_a_check(&self) -> bool {
+    pub(super) fn is_a_check(&self) -> bool {
         self.value.is_some() && matches!(self.kind, Kind::Always | Kind::AlwaysOrUnreachable)
     }
 
     /// The hash of its message, if it is a check that has to be reached.
-    pub fn always(&self) -> Option<u64> {
+    pub(super) fn always(&self) -> Option<u64> {
         (self.kind == Kind::Always && self.value.is_some())
             .then(|| self.message.bytes().fold(0, |hash, byte| prf(hash, byte.into(), 0, 0)))
     }
 
     /// A word for what the statement shows, as coverage. Large numbers count by their magnitude.
-    pub fn word(&self) -> u64 {
+    pub(super) fn word(&self) -> u64 {
         let value = self.value.unwrap_or(0);
         let class = if value.unsigned_abs() < 64 { value } else { 64 + i64::from(value.unsigned_abs().ilog2()) };
         self.message.bytes().fold(class as u64, |hash, byte| prf(hash, byte.into(), 0, 0))
     }
 
-    pub fn is_broken(&self) -> bool {
+    pub(super) fn is_broken(&self) -> bool {
         self.value.is_some_and(|value| self.kind == Kind::Unreachable || self.is_a_check() && value == 0)
     }
 
     /// Reports the statement to the world whose replica is running. A property that is only registered, and a canary, are
     /// returned instead, with whether they were reached.
-    pub fn report(&self, cluster: &Cluster) -> Result<Option<(&'static Property, bool)>, String> {
+    pub(super) fn report(&self, cluster: &Cluster) -> Result<Option<(&'static Property, bool)>, String> {
         let property =
             known(self.kind, &self.message).ok_or(format!("there are more than {PROPERTIES_MAX} properties"))?;
         let is_canary = self.kind == Kind::Reachable && self.message.starts_with(CANARY);

@@ -26,7 +26,7 @@ use crate::process::Pinned;
 /// # Errors
 /// What is wrong with the cluster file, its commands or its client. A server that has served and then breaks an invariant is
 /// left to the search.
-pub fn try_out(cluster: &'static Cluster) -> Result<(), String> {
+pub(super) fn try_out(cluster: &'static Cluster) -> Result<(), String> {
     let _pinned = Pinned::anywhere();
     let operations = operations(cluster);
     let has_held = try_actions(cluster, operations.concat())?;
@@ -139,7 +139,7 @@ fn operations(cluster: &Cluster) -> Vec<Vec<ActionKind>> {
 }
 
 /// The first system call at which two runs of a case differ, in words.
-pub fn difference(cluster: &'static Cluster, case: &Case) -> Option<String> {
+pub(super) fn difference(cluster: &'static Cluster, case: &Case) -> Option<String> {
     let _pinned = Pinned::anywhere();
     let [one, other] = [(); 2].map(|()| {
         let mut site = Site::new(cluster);

@@ -142,7 +142,7 @@ impl Bodies {
         self.text.get(address.wrapping_sub(self.start) as usize..).unwrap_or_default()
     }
 
-    pub fn byte_at(&self, address: u64) -> u8 {
+    pub(crate) fn byte_at(&self, address: u64) -> u8 {
         self.code_from(address).first().copied().unwrap_or(0)
     }
 
@@ -164,11 +164,11 @@ impl Bodies {
     }
 
     /// The places of the functions with this name.
-    pub fn named(&self, label: Label) -> impl Iterator<Item = usize> {
+    pub(crate) fn named(&self, label: Label) -> impl Iterator<Item = usize> {
         self.by_label.range((label, 0)..=(label, usize::MAX)).map(|(_, index)| *index)
     }
 
-    pub fn points<'a>(&self, body: &'a Body) -> &'a BTreeMap<u64, PointKind> {
+    pub(crate) fn points<'a>(&self, body: &'a Body) -> &'a BTreeMap<u64, PointKind> {
         body.points.get_or_init(|| {
             let mut points = BTreeMap::from([(body.entry, PointKind::FunctionEntry)]);
             for pair in self.instructions(&body.range).unwrap_or_default().windows(2) {

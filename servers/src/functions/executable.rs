@@ -66,14 +66,14 @@ fn as_written(path: &Path) -> PathBuf {
 
 impl Executable {
     /// `None` if the functions of this program are no sites.
-    pub fn of(path: &Path, file: &File) -> Option<Executable> {
+    pub(crate) fn of(path: &Path, file: &File) -> Option<Executable> {
         let version = version_of(&file.metadata().ok()?);
         let file = (!is_foreign(path)).then(|| file.try_clone().ok())??.into();
         Some(Executable { path: path.into(), file, version })
     }
 
     /// The same for a program or a library in whose code threads can be held.
-    pub fn with_points(path: &[u8], file: impl FnOnce() -> Option<Arc<File>>) -> Option<Executable> {
+    pub(crate) fn with_points(path: &[u8], file: impl FnOnce() -> Option<Arc<File>>) -> Option<Executable> {
         let text = String::from_utf8_lossy(path);
         let path = Path::new(&*text);
         let name = path.file_name()?.to_str()?;
@@ -84,12 +84,12 @@ impl Executable {
         Some(Executable { path: path.into(), version: version_of(&file.metadata().ok()?), file })
     }
 
-    pub fn name(&self) -> String {
+    pub(crate) fn name(&self) -> String {
         self.path.file_name().unwrap_or_default().to_string_lossy().into()
     }
 
     /// Its functions with their points. It has none if it cannot be read.
-    pub fn bodies(&self) -> Arc<Bodies> {
+    pub(crate) fn bodies(&self) -> Arc<Bodies> {
         static ALL: Mutex<BTreeMap<(Version, String), Arc<Bodies>>> = Mutex::new(BTreeMap::new());
         let read = || {
             // Reading seeks, and others share the position of the file.
@@ -101,7 +101,7 @@ impl Executable {
     }
 
     /// Its functions. If it cannot be read, the table is empty and says why.
-    pub fn table(&self) -> Arc<Table> {
+    pub(crate) fn table(&self) -> Arc<Table> {
         static TABLES: Mutex<BTreeMap<Version, Arc<Table>>> = Mutex::new(BTreeMap::new());
         let mut tables = TABLES.lock().unwrap_or_else(PoisonError::into_inner);
         tables.entry(self.version).or_insert_with(|| Arc::new(Table::new(&as_written(&self.path), self.read()))).clone()

@@ -26,7 +26,7 @@ pub(super) struct Function {
 }
 
 impl Function {
-    pub fn new(package: &str, name: &str) -> Function {
+    pub(super) fn new(package: &str, name: &str) -> Function {
         let [package, name] = [package, name].map(|text| text.chars().take(NAME_MAX).collect());
         Function { package, name }
     }

@@ -55,7 +55,7 @@ pub(super) fn read(file: File, program: &str) -> Result<Code, String> {
 }
 
 impl<'a> Elf<'a> {
-    pub fn parse(file: &'a ReadCache<File>) -> Result<Self, String> {
+    pub(super) fn parse(file: &'a ReadCache<File>) -> Result<Self, String> {
         let header = FileHeader64::<Le>::parse(file).map_err(damaged)?;
         if header.shnum(Le, file).map_err(damaged)? > u16::MAX.into() {
             return Err(damaged("too many sections"));
@@ -64,7 +64,7 @@ impl<'a> Elf<'a> {
     }
 
     /// The address at which the byte at this offset of the file is linked.
-    pub fn address_of(&self, offset: u64) -> Option<u64> {
+    pub(super) fn address_of(&self, offset: u64) -> Option<u64> {
         self.sections.iter().find_map(|section| {
             let (start, bytes) = section.file_range(Le)?;
             section.sh_addr(Le).checked_add(offset.checked_sub(start).filter(|within| *within < bytes)?)
@@ -72,7 +72,7 @@ impl<'a> Elf<'a> {
     }
 
     /// The symbol of the function that has this address.
-    pub fn symbol_at(&self, address: u64) -> Option<&'a str> {
+    pub(super) fn symbol_at(&self, address: u64) -> Option<&'a str> {
         let (symbols, strings) = self.symbol_table().ok()?;
         let has_it =
             |it: &&Sym64<Le>| it.st_type() == STT_FUNC && address.wrapping_sub(it.st_value(Le)) < it.st_size(Le);
@@ -87,7 +87,7 @@ impl<'a> Elf<'a> {
     }
 
     /// The address and the content of a section.
-    pub fn named(&self, name: &str) -> Result<Option<(u64, &'a [u8])>, String> {
+    pub(super) fn named(&self, name: &str) -> Result<Option<(u64, &'a [u8])>, String> {
         let section = self.sections.section_by_name(Le, name.as_bytes());
         section.map(|(_, section)| Ok((section.sh_addr(Le), self.bytes(section)?))).transpose()
     }
@@ -113,12 +113,12 @@ impl<'a> Elf<'a> {
     }
 
     /// The place of a section in the file.
-    pub fn offset_of(&self, name: &str) -> Option<u64> {
+    pub(super) fn offset_of(&self, name: &str) -> Option<u64> {
         Some(self.sections.section_by_name(Le, name.as_bytes())?.1.sh_offset(Le))
     }
 
     /// The address and the symbol of each function that the file defines. One without a size has an empty symbol.
-    pub fn function_symbols(&self) -> Result<Vec<(u64, &'a str)>, String> {
+    pub(super) fn function_symbols(&self) -> Result<Vec<(u64, &'a str)>, String> {
         let (symbols, strings) = self.symbol_table()?;
         let name = |it: &Sym64<Le>| names::at(strings, it.st_name(Le).into()).filter(|_| it.st_size(Le) > 0);
         let defined = symbols.iter().filter(|it| it.st_type() == STT_FUNC && !it.is_undefined(Le));
@@ -126,7 +126,7 @@ impl<'a> Elf<'a> {
     }
 
     /// The slots that the dynamic linker fills, each with its symbol.
-    pub fn imports(&self) -> Vec<(u64, &'a str)> {
+    pub(super) fn imports(&self) -> Vec<(u64, &'a str)> {
         let bytes = |name| self.named(name).ok().flatten().unwrap_or_default().1;
         let symbols: &[Sym64<Le>] = object::pod::slice_from_all_bytes(bytes(".dynsym")).unwrap_or_default();
         let strings = bytes(".dynstr");
@@ -155,7 +155,7 @@ impl<'a> Elf<'a> {
     }
 
     /// The addresses at which the entries of `.eh_frame` begin.
-    pub fn frames(&self) -> Result<Vec<u64>, String> {
+    pub(super) fn frames(&self) -> Result<Vec<u64>, String> {
         let Some((address, bytes)) = self.named(".eh_frame")? else { return Ok(Vec::new()) };
         let (section, bases) =
             (EhFrame::new(bytes, gimli::LittleEndian), BaseAddresses::default().set_eh_frame(address));

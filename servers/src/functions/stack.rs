@@ -29,23 +29,28 @@ pub(crate) enum Unwound {
 }
 
 impl Frame {
-    pub fn of_context(registers: &[u64]) -> Frame {
+    pub(crate) fn of_context(registers: &[u64]) -> Frame {
         Frame(PLACES.map(|place| registers[place]))
     }
 
-    pub fn instruction(&self) -> u64 {
+    pub(crate) fn instruction(&self) -> u64 {
         self.0[INSTRUCTION]
     }
 
     /// The caller of a function that has not begun, as after a call of a null pointer.
-    pub fn before_call(mut self, read: impl Fn(u64) -> Option<u64>) -> Option<Frame> {
+    pub(crate) fn before_call(mut self, read: impl Fn(u64) -> Option<u64>) -> Option<Frame> {
         self.0[INSTRUCTION] = read(self.0[STACK])?.checked_sub(1)?;
         self.0[STACK] += 8;
         Some(self)
     }
 
     /// The instruction is at `offset` of the file with this name. `read` returns a word of the process.
-    pub fn unwind(self, (file, name): (File, &str), offset: u64, read: impl Fn(u64) -> Option<u64>) -> Option<Unwound> {
+    pub(crate) fn unwind(
+        self,
+        (file, name): (File, &str),
+        offset: u64,
+        read: impl Fn(u64) -> Option<u64>,
+    ) -> Option<Unwound> {
         let file = ReadCache::new(file);
         let elf = Elf::parse(&file).ok()?;
         let address = elf.address_of(offset)?;

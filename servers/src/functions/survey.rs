@@ -48,7 +48,7 @@ pub(crate) struct Survey {
 
 impl Survey {
     /// `news` gets each program, and each function that is entered for the first time.
-    pub fn new(news: Sender<Entered>) -> Survey {
+    pub(crate) fn new(news: Sender<Entered>) -> Survey {
         Survey { state: Mutex::default(), news }
     }
 
@@ -68,22 +68,22 @@ impl Survey {
         change(self.state().programs.entry(std::ptr::from_ref(table).addr()).or_insert_with(unseen))
     }
 
-    pub fn begin_run(&self) {
+    pub(crate) fn begin_run(&self) {
         self.state().runs += 1;
     }
 
-    pub fn round(&self, is_last_part: bool) -> Round {
+    pub(crate) fn round(&self, is_last_part: bool) -> Round {
         Round { run: self.state().runs, is_last_part }
     }
 
     /// For each entry, whether it gets a breakpoint. Empty if none does.
-    pub fn wanted(&self, table: &Table, round: Round) -> Vec<bool> {
+    pub(crate) fn wanted(&self, table: &Table, round: Round) -> Vec<bool> {
         let is_census = round.is_last_part && round.run.is_multiple_of(RUNS_PER_CENSUS);
         self.with(table, |seen| seen.hits.iter().map(|hits| is_census || *hits < HITS_MAX).collect())
     }
 
     /// A breakpoint was hit.
-    pub fn hit(&self, table: &Table, entry: usize) {
+    pub(crate) fn hit(&self, table: &Table, entry: usize) {
         self.with(table, |seen| {
             let Some(hits) = seen.hits.get_mut(entry) else { return };
             *hits = hits.saturating_add(1);
@@ -94,7 +94,7 @@ impl Survey {
     }
 
     /// Whether the search may be told of a visit to this entry.
-    pub fn admits(&self, table: &Table, entry: usize) -> bool {
+    pub(crate) fn admits(&self, table: &Table, entry: usize) -> bool {
         let function = table.entries[entry].function;
         self.with(table, |Seen { named, .. }| {
             named.contains(&function) || named.len() < NAMED_MAX && named.insert(function)
@@ -102,7 +102,7 @@ impl Survey {
     }
 
     /// Breakpoints cannot be planted in this program, for this reason.
-    pub fn give_up(&self, table: &Table, why: String) {
+    pub(crate) fn give_up(&self, table: &Table, why: String) {
         if !self.with(table, |seen| std::mem::take(&mut seen.hits).is_empty()) {
             let program = table.functions.program.clone();
             self.tell(&Arc::new(Functions { program, problem: Some(why), ..Functions::default() }), None);

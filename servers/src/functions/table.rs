@@ -61,17 +61,17 @@ impl Table {
     }
 
     /// The place of the entry at this address.
-    pub fn entry_at(&self, address: u64) -> Option<usize> {
+    pub(crate) fn entry_at(&self, address: u64) -> Option<usize> {
         self.entries.binary_search_by_key(&address, |entry| entry.address).ok()
     }
 
     /// The places of the entries that are this site.
-    pub fn entries_of(&self, site: Label) -> impl Iterator<Item = usize> {
+    pub(crate) fn entries_of(&self, site: Label) -> impl Iterator<Item = usize> {
         self.by_site.range((site, 0)..=(site, usize::MAX)).map(|(_, index)| *index)
     }
 
     /// The name of an entry's site.
-    pub fn words(&self, entry: usize) -> String {
+    pub(crate) fn words(&self, entry: usize) -> String {
         site_of(&self.functions.names[self.entries[entry].function].1)
     }
 }

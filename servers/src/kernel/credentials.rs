@@ -52,7 +52,7 @@ impl Ids {
     }
 
     /// As in `/proc/PID/status`.
-    pub fn columns(self) -> String {
+    pub(super) fn columns(self) -> String {
         format!("\t{}\t{}\t{}\t{}", self.real, self.effective, self.saved, self.files)
     }
 }
@@ -72,22 +72,22 @@ pub(super) struct Credentials {
 }
 
 impl Credentials {
-    pub fn can(&self, capability: u64) -> bool {
+    pub(super) fn can(&self, capability: u64) -> bool {
         self.effective & capability != 0
     }
 
-    pub fn is_in(&self, group: u32) -> bool {
+    pub(super) fn is_in(&self, group: u32) -> bool {
         self.group.files == group || self.groups.contains(&group)
     }
 
     /// Those by which `access` decides.
-    pub fn of_real_user(&self) -> Credentials {
+    pub(super) fn of_real_user(&self) -> Credentials {
         let effective = if self.user.real == 0 { self.permitted } else { 0 };
         Credentials { user: Ids::all(self.user.real), group: Ids::all(self.group.real), effective, ..self.clone() }
     }
 
     /// The process runs a new program.
-    pub fn execute(&mut self) {
+    pub(super) fn execute(&mut self) {
         for ids in [&mut self.user, &mut self.group] {
             *ids = Ids { real: ids.real, ..Ids::all(ids.effective) };
         }

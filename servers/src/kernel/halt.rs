@@ -12,7 +12,7 @@ pub(crate) enum Halt {
 
 impl Halt {
     /// What has happened.
-    pub fn observed(&self) -> String {
+    pub(crate) fn observed(&self) -> String {
         match self {
             Halt::Polling(words) | Halt::Unsupported(words) => words.clone(),
             Halt::Computing { program, .. } => {

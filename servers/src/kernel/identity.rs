@@ -30,7 +30,7 @@ const SETTINGS: [(i32, i32, u64); 5] = [
 
 impl Task {
     /// The soft and the hard limit.
-    pub fn limit(&self, resource: u32) -> [u64; 2] {
+    pub(super) fn limit(&self, resource: u32) -> [u64; 2] {
         self.limits.get(&resource).copied().unwrap_or(match resource {
             libc::RLIMIT_STACK => [8 << 20, UNLIMITED],
             libc::RLIMIT_NOFILE => [DESCRIPTORS_MAX as u64; 2],
@@ -40,7 +40,7 @@ impl Task {
     }
 
     /// No new descriptor has this number or a higher one.
-    pub fn descriptor_limit(&self) -> i32 {
+    pub(super) fn descriptor_limit(&self) -> i32 {
         self.limit(libc::RLIMIT_NOFILE)[0] as i32
     }
 }

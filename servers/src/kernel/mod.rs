@@ -65,7 +65,7 @@ pub(crate) use tasks::spare::Spare;
 use tasks::{commands, crashes, priorities, processes};
 
 /// The id of a process or of a thread, as programs see it.
-pub type Id = u32;
+pub(crate) type Id = u32;
 const FIRST_ID: Id = 100;
 
 /// What a machine has done that concerns the world.

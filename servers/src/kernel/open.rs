@@ -26,7 +26,7 @@ pub(super) struct Open {
 
 impl Kind {
     /// Whether `pread` and `pwrite` work on it.
-    pub fn has_positions(&self) -> bool {
+    pub(super) fn has_positions(&self) -> bool {
         use Kind::{Directory, File, Host, Notes, Null, Random, Text, Zero};
         matches!(self, File(_) | Host(_) | Text(_) | Directory { .. } | Null | Zero { .. } | Random | Notes)
     }
@@ -54,7 +54,7 @@ impl Pipe {
         self.bytes.len() + libc::PIPE_BUF <= self.capacity
     }
 
-    pub fn read(&mut self, most: usize, peeks: bool) -> Result<Vec<u8>, Errno> {
+    pub(super) fn read(&mut self, most: usize, peeks: bool) -> Result<Vec<u8>, Errno> {
         if self.bytes.is_empty() && !self.lacks_writer && most > 0 {
             return Err(Errno::AGAIN);
         }
@@ -65,7 +65,7 @@ impl Pipe {
     }
 
     /// Takes as many bytes as fit. A small write is never split.
-    pub fn write(&mut self, bytes: &[u8]) -> Result<usize, Errno> {
+    pub(super) fn write(&mut self, bytes: &[u8]) -> Result<usize, Errno> {
         let room = self.capacity.saturating_sub(self.bytes.len());
         if bytes.is_empty() {
             return Ok(0);

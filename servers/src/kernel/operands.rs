@@ -20,21 +20,21 @@ pub(super) trait Operand: Sized {
 }
 
 impl Operands {
-    pub fn new(registers: [u64; 6]) -> Self {
+    pub(super) fn new(registers: [u64; 6]) -> Self {
         Operands { all: registers, undecoded: registers.into_iter() }
     }
 
-    pub fn get<T: Operand>(&mut self) -> Answer<T> {
+    pub(super) fn get<T: Operand>(&mut self) -> Answer<T> {
         T::decode(self)
     }
 
     /// The path of an old call that has no directory.
-    pub fn path(&mut self) -> Answer<PathAt> {
+    pub(super) fn path(&mut self) -> Answer<PathAt> {
         Ok(PathAt { directory: libc::AT_FDCWD, address: self.get()? })
     }
 
     /// The descriptor of an old call, as a path for use with `AT_EMPTY_PATH`.
-    pub fn file(&mut self) -> Answer<PathAt> {
+    pub(super) fn file(&mut self) -> Answer<PathAt> {
         let directory @ 0.. = self.get()? else { return Err(Errno::BADF.into()) };
         Ok(PathAt { directory, address: 0 })
     }
@@ -58,7 +58,7 @@ integers!(i32, u32, i64, u64, usize);
 pub(super) struct Flags<const KNOWN: i32>(pub i32);
 
 impl<const KNOWN: i32> Flags<KNOWN> {
-    pub fn has(self, flag: i32) -> bool {
+    pub(super) fn has(self, flag: i32) -> bool {
         debug_assert_eq!(flag & !KNOWN, 0);
         self.0 & flag != 0
     }

@@ -47,17 +47,17 @@ pub(crate) struct Calls {
 }
 
 impl Calls {
-    pub fn connect(now: Time) -> Calls {
+    pub(crate) fn connect(now: Time) -> Calls {
         Calls { asked_at: now, is_waiting: true, reply: Reply::Begun(0), news: vec![CallNews::Asked] }
     }
 
-    pub fn accepted(&mut self) {
+    pub(crate) fn accepted(&mut self) {
         self.is_waiting = false;
         self.news.push(CallNews::Connected);
     }
 
     /// `has_ended` says that the server has closed its end before.
-    pub fn write(&mut self, now: Time, has_ended: bool) {
+    pub(crate) fn write(&mut self, now: Time, has_ended: bool) {
         if has_ended {
             return self.news.push(CallNews::Failed);
         }
@@ -68,7 +68,7 @@ impl Calls {
     }
 
     /// The next bytes of the stream have come, and perhaps its end.
-    pub fn receive(&mut self, bytes: &[u8], is_last: bool, now: Time) {
+    pub(crate) fn receive(&mut self, bytes: &[u8], is_last: bool, now: Time) {
         if let Reply::Begun(known) = self.reply {
             let fits = SERVER_ERROR[known..].iter().zip(bytes).all(|(wanted, byte)| *wanted == b'?' || wanted == byte);
             self.reply = match known + bytes.len() {
@@ -89,7 +89,7 @@ impl Calls {
     }
 
     /// The connection has died. Linux reports `ECONNABORTED` if this machine has ended it.
-    pub fn broke(&mut self, error: Errno) {
+    pub(crate) fn broke(&mut self, error: Errno) {
         self.is_waiting = false;
         match error {
             Errno::CONNREFUSED => self.news.push(CallNews::Refused),
@@ -99,7 +99,7 @@ impl Calls {
     }
 
     /// The client closes its socket. It sees nothing of what follows.
-    pub fn close(mut self, now: Time) -> Vec<CallNews> {
+    pub(crate) fn close(mut self, now: Time) -> Vec<CallNews> {
         self.news.extend((self.is_waiting && now >= self.asked_at + WAIT_MIN).then_some(CallNews::Failed));
         self.news
     }

@@ -24,7 +24,7 @@ pub(crate) struct Locks(Vec<Lock>);
 
 impl Locks {
     /// A lock that stands in the way of this one.
-    pub fn conflict(&self, wanted: &Lock) -> Option<&Lock> {
+    pub(crate) fn conflict(&self, wanted: &Lock) -> Option<&Lock> {
         let is_flock = |lock: &Lock| matches!(lock.owner, Owner::Flock(_));
         self.0.iter().find(|held| {
             let overlaps = held.bytes.start < wanted.bytes.end && wanted.bytes.start < held.bytes.end;
@@ -34,7 +34,7 @@ impl Locks {
     }
 
     /// Replaces what the owner holds of these bytes, and joins the lock with its neighbours of the same kind.
-    pub fn lock(&mut self, mut new: Lock) {
+    pub(crate) fn lock(&mut self, mut new: Lock) {
         self.unlock(new.owner, &new.bytes);
         self.0.retain(|held| {
             let touches = held.bytes.end == new.bytes.start || held.bytes.start == new.bytes.end;
@@ -48,7 +48,7 @@ impl Locks {
     }
 
     /// Returns whether the owner had any lock.
-    pub fn unlock(&mut self, owner: Owner, bytes: &Range<u64>) -> bool {
+    pub(crate) fn unlock(&mut self, owner: Owner, bytes: &Range<u64>) -> bool {
         let had_any = self.0.iter().any(|held| held.owner == owner);
         for held in std::mem::take(&mut self.0) {
             if held.owner == owner {
@@ -62,11 +62,11 @@ impl Locks {
         had_any
     }
 
-    pub fn retain(&mut self, mut stays: impl FnMut(Owner) -> bool) {
+    pub(crate) fn retain(&mut self, mut stays: impl FnMut(Owner) -> bool) {
         self.0.retain(|lock| stays(lock.owner));
     }
 
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 }

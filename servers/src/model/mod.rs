@@ -11,18 +11,18 @@ pub(crate) mod timer;
 
 /// Bits of `poll` and `epoll`.
 pub(crate) mod ready {
-    pub const IN: u32 = libc::EPOLLIN as u32;
-    pub const OUT: u32 = libc::EPOLLOUT as u32;
-    pub const ERROR: u32 = libc::EPOLLERR as u32;
-    pub const HUNG_UP: u32 = libc::EPOLLHUP as u32;
-    pub const PEER_DONE: u32 = libc::EPOLLRDHUP as u32;
+    pub(crate) const IN: u32 = libc::EPOLLIN as u32;
+    pub(crate) const OUT: u32 = libc::EPOLLOUT as u32;
+    pub(crate) const ERROR: u32 = libc::EPOLLERR as u32;
+    pub(crate) const HUNG_UP: u32 = libc::EPOLLHUP as u32;
+    pub(crate) const PEER_DONE: u32 = libc::EPOLLRDHUP as u32;
     /// No program sees the bits from here on. This one says that the peer has acknowledged all that was written.
-    pub const DRAINED: u32 = 1 << 20;
+    pub(crate) const DRAINED: u32 = 1 << 20;
     /// Never holds. A thread that waits for it is woken when something that is no file changes: a lock, a sync, a queue.
-    pub const RETRY: u32 = 1 << 21;
+    pub(crate) const RETRY: u32 = 1 << 21;
 
     /// The bits whose conditions hold.
-    pub fn of<const N: usize>(conditions: [(bool, u32); N]) -> u32 {
+    pub(crate) fn of<const N: usize>(conditions: [(bool, u32); N]) -> u32 {
         conditions.into_iter().filter(|(holds, _)| *holds).fold(0, |all, (_, bits)| all | bits)
     }
 }

@@ -18,7 +18,7 @@ pub(crate) struct Neighbours {
 
 impl Neighbours {
     /// These machines cannot be reached now, and those have left their first address.
-    pub fn note(&mut self, silent: ReplicaSet, moved: ReplicaSet, now: Time) {
+    pub(crate) fn note(&mut self, silent: ReplicaSet, moved: ReplicaSet, now: Time) {
         for (all, silent) in self.silent_since.iter_mut().zip([silent.or(moved), silent]) {
             for (id, since) in (0..).zip(all) {
                 *since = silent.has(ReplicaId(id)).then(|| since.unwrap_or(now));
@@ -26,7 +26,7 @@ impl Neighbours {
         }
     }
 
-    pub fn is_lost(&self, machine: u8, is_second_address: bool, now: Time) -> bool {
+    pub(crate) fn is_lost(&self, machine: u8, is_second_address: bool, now: Time) -> bool {
         self.silent_since[usize::from(is_second_address)][usize::from(machine)]
             .is_some_and(|since| now >= since + EXPIRY)
     }

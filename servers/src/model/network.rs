@@ -159,7 +159,7 @@ fn overlap(one: SocketAddrV4, other: SocketAddrV4) -> bool {
 }
 
 impl Network {
-    pub fn new(machine: u8, machines: u8, seed: u64) -> Self {
+    pub(crate) fn new(machine: u8, machines: u8, seed: u64) -> Self {
         let (ports, connections, timed, out, moved) = Default::default();
         Network {
             machine,
@@ -183,7 +183,7 @@ impl Network {
     }
 
     /// The present address of a machine.
-    pub fn address(&self, machine: u8) -> Ipv4Addr {
+    pub(crate) fn address(&self, machine: u8) -> Ipv4Addr {
         if self.moved.has(ReplicaId(machine)) { second_address_of(machine) } else { address_of(machine) }
     }
 
@@ -198,16 +198,16 @@ impl Network {
         if address.is_loopback() || address.is_unspecified() || is_ipv6(address) { Ok(self.machine) } else { other() }
     }
 
-    pub fn is_own(&self, address: Ipv4Addr) -> bool {
+    pub(crate) fn is_own(&self, address: Ipv4Addr) -> bool {
         self.route(address) == Ok(self.machine) && !self.is_former(address)
     }
 
-    pub fn is_listening(&self) -> bool {
+    pub(crate) fn is_listening(&self) -> bool {
         self.ports.values().any(|port| port.backlog.is_some())
     }
 
     /// On how many ports it takes connections or datagrams. Clients have ephemeral ports.
-    pub fn listening_ports(&self) -> usize {
+    pub(crate) fn listening_ports(&self) -> usize {
         let listens = |((protocol, number, _), port): &(&PortId, &Port)| {
             port.backlog.is_some() || *protocol != Protocol::Tcp && !EPHEMERAL.contains(number)
         };
@@ -221,11 +221,11 @@ impl Network {
         }
     }
 
-    pub fn port(&self, id: PortId) -> &Port {
+    pub(crate) fn port(&self, id: PortId) -> &Port {
         &self.ports[&id]
     }
 
-    pub fn port_mut(&mut self, id: PortId) -> &mut Port {
+    pub(crate) fn port_mut(&mut self, id: PortId) -> &mut Port {
         self.ports.get_mut(&id).expect("a binding stays as long as its socket")
     }
 
@@ -247,7 +247,12 @@ impl Network {
     }
 
     /// Port 0 stands for a free one.
-    pub fn bind(&mut self, protocol: Protocol, mut address: SocketAddrV4, tuning: Tuning) -> Result<PortId, Errno> {
+    pub(crate) fn bind(
+        &mut self,
+        protocol: Protocol,
+        mut address: SocketAddrV4,
+        tuning: Tuning,
+    ) -> Result<PortId, Errno> {
         if !(self.is_own(*address.ip()) || is_broadcast(*address.ip()) || address.ip().is_multicast()) {
             return Err(Errno::ADDRNOTAVAIL);
         }
@@ -268,7 +273,7 @@ impl Network {
         Ok(id)
     }
 
-    pub fn listen(&mut self, id: PortId, backlog: usize) -> Result<(), Errno> {
+    pub(crate) fn listen(&mut self, id: PortId, backlog: usize) -> Result<(), Errno> {
         let port = self.port(id);
         let is_rival = |(other_id, other): (&PortId, &Port)| {
             let shares = port.tuning.reuses_port && other.tuning.reuses_port;
@@ -282,7 +287,7 @@ impl Network {
     }
 
     /// Resets the connections that wait to be accepted.
-    pub fn stop_listening(&mut self, id: PortId) {
+    pub(crate) fn stop_listening(&mut self, id: PortId) {
         let port = self.port_mut(id);
         (port.backlog, port.edges) = (None, port.edges + 1);
         for end in std::mem::take(&mut port.connections) {
@@ -290,13 +295,13 @@ impl Network {
         }
     }
 
-    pub fn unbind(&mut self, id: PortId) {
+    pub(crate) fn unbind(&mut self, id: PortId) {
         self.stop_listening(id);
         self.ports.remove(&id);
     }
 
     /// The source and the target of packets from a bound address to this one.
-    pub fn path(&self, mut source: SocketAddrV4, mut target: SocketAddrV4) -> Result<[SocketAddrV4; 2], Errno> {
+    pub(crate) fn path(&self, mut source: SocketAddrV4, mut target: SocketAddrV4) -> Result<[SocketAddrV4; 2], Errno> {
         let machine = self.route(*target.ip())?;
         if is_broadcast(*source.ip()) || source.ip().is_multicast() {
             source.set_ip(Ipv4Addr::UNSPECIFIED);
@@ -315,7 +320,7 @@ impl Network {
         if source.ip().is_loopback() && machine != self.machine { Err(Errno::INVAL) } else { Ok([source, target]) }
     }
 
-    pub fn connect(&mut self, from: PortId, target: SocketAddrV4) -> Result<End, Errno> {
+    pub(crate) fn connect(&mut self, from: PortId, target: SocketAddrV4) -> Result<End, Errno> {
         let Port { address, tuning, .. } = *self.port(from);
         let (path, end) = (self.path(address, target)?, (prf(self.seed, self.connections.len() as u64, 0, 0), true));
         self.last_target = Some(target);
@@ -328,12 +333,12 @@ impl Network {
         self.with(end, |_, _| ());
     }
 
-    pub fn connection(&self, end: End) -> &Connection {
+    pub(crate) fn connection(&self, end: End) -> &Connection {
         &self.connections[&end]
     }
 
     /// Does something to a connection, and sends what follows from it.
-    pub fn with<T>(&mut self, end: End, change: impl FnOnce(&mut Connection, Time) -> T) -> T {
+    pub(crate) fn with<T>(&mut self, end: End, change: impl FnOnce(&mut Connection, Time) -> T) -> T {
         let connection = self.connections.get_mut(&end).expect("ends are never removed");
         if let Some(deadline) = connection.deadline() {
             self.timed.remove(&(deadline, end));
@@ -352,7 +357,7 @@ impl Network {
     }
 
     /// Sends a datagram along a [path](Network::path).
-    pub fn send_datagram(&mut self, [source, target]: [SocketAddrV4; 2], bytes: Vec<u8>, header: Header) {
+    pub(crate) fn send_datagram(&mut self, [source, target]: [SocketAddrV4; 2], bytes: Vec<u8>, header: Header) {
         if EPHEMERAL.contains(&source.port()) && !EPHEMERAL.contains(&target.port()) {
             self.asked_at = self.now;
             self.note_call(target, CallNews::Asked);
@@ -395,7 +400,7 @@ impl Network {
         }
     }
 
-    pub fn receive(&mut self, Packet { source, target, body }: Packet) {
+    pub(crate) fn receive(&mut self, Packet { source, target, body }: Packet) {
         let answer = |body| Packet { source: target, target: source, body };
         match body {
             _ if self.is_former(*target.ip()) => {}
@@ -459,12 +464,12 @@ impl Network {
     }
 
     /// The next time of the machine's clock at which a connection has something to do.
-    pub fn deadline(&self) -> Option<Time> {
+    pub(crate) fn deadline(&self) -> Option<Time> {
         self.timed.first().map(|(deadline, _)| deadline.saturating_sub(self.ahead))
     }
 
     /// Sets the clock, and does what is due.
-    pub fn advance(&mut self, now: Time) {
+    pub(crate) fn advance(&mut self, now: Time) {
         self.ahead = self.ahead.max(self.now.saturating_sub(now));
         self.now = now + self.ahead;
         while let Some(&(_, end)) = self.timed.first().filter(|(deadline, _)| *deadline <= self.now) {

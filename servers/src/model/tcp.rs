@@ -176,7 +176,7 @@ pub(crate) struct Statistics {
 
 impl Connection {
     /// An end that is `Opening` or `Accepting`.
-    pub fn new([local, peer]: [SocketAddrV4; 2], phase: Phase, tuning: Tuning, now: Time) -> Self {
+    pub(crate) fn new([local, peer]: [SocketAddrV4; 2], phase: Phase, tuning: Tuning, now: Time) -> Self {
         let mut connection = Connection {
             local,
             peer,
@@ -200,12 +200,12 @@ impl Connection {
     }
 
     /// What has happened to the calls of a client since it was asked last.
-    pub fn take_news(&mut self) -> Vec<CallNews> {
+    pub(crate) fn take_news(&mut self) -> Vec<CallNews> {
         std::mem::take(self.calls.as_mut().map_or(&mut self.last_news, |calls| &mut calls.news))
     }
 
     /// When [`Connection::expire`] has something to do.
-    pub fn deadline(&self) -> Option<Time> {
+    pub(crate) fn deadline(&self) -> Option<Time> {
         self.resend.map(|(at, _)| at.min(self.gives_up_at())).or_else(|| self.probes_at())
     }
 
@@ -226,7 +226,7 @@ impl Connection {
 
     /// Does what is due at the deadline. An open connection outlives a peer that `is_lost`, and only names it when it
     /// gives up.
-    pub fn expire(&mut self, now: Time, backs_off: bool, is_lost: bool) {
+    pub(crate) fn expire(&mut self, now: Time, backs_off: bool, is_lost: bool) {
         let timeout = if is_lost { Errno::HOSTUNREACH } else { Errno::TIMEDOUT };
         if let Some((_, interval)) = self.resend {
             let has_no_route = is_lost && self.phase == Phase::Opening && now >= self.progressed_at + RESOLUTION;
@@ -295,11 +295,11 @@ impl Connection {
     }
 
     /// Whether it waits for an acknowledgement of bytes or of their end.
-    pub fn has_unacknowledged(&self) -> bool {
+    pub(crate) fn has_unacknowledged(&self) -> bool {
         self.phase == Phase::Open && (!self.outgoing.bytes.is_empty() || self.outgoing.flow == Flow::Ending)
     }
 
-    pub fn receive(&mut self, segment: Segment, now: Time) {
+    pub(crate) fn receive(&mut self, segment: Segment, now: Time) {
         (self.heard_at, self.probes.0) = (now, 0);
         match (self.phase, segment) {
             (Phase::Dead, Segment::Reset) | (Phase::Opening, Segment::Data { .. } | Segment::Probe) => {}
@@ -371,7 +371,7 @@ impl Connection {
     }
 
     /// Ends the connection at once, and tells the peer.
-    pub fn reset(&mut self, error: Errno) {
+    pub(crate) fn reset(&mut self, error: Errno) {
         if self.phase != Phase::Dead && !self.is_finished() {
             self.out.push(Segment::Reset);
             self.die(error);
@@ -379,7 +379,7 @@ impl Connection {
     }
 
     /// Takes as many bytes as fit. They leave as two segments if `cut` is inside of them, so the peer may read them in parts.
-    pub fn write(&mut self, bytes: &[u8], cut: usize, now: Time) -> Result<usize, Errno> {
+    pub(crate) fn write(&mut self, bytes: &[u8], cut: usize, now: Time) -> Result<usize, Errno> {
         if let Some(calls) = self.calls.as_mut().filter(|_| !bytes.is_empty()) {
             calls.write(now, self.incoming.has_ended || self.phase == Phase::Dead);
         }
@@ -398,7 +398,7 @@ impl Connection {
         Ok(count)
     }
 
-    pub fn read(&mut self, most: usize, peeks: bool) -> Result<Vec<u8>, Errno> {
+    pub(crate) fn read(&mut self, most: usize, peeks: bool) -> Result<Vec<u8>, Errno> {
         let incoming = &mut self.incoming;
         if incoming.bytes.is_empty() && !incoming.has_ended {
             return match self.error.take() {
@@ -417,12 +417,12 @@ impl Connection {
     }
 
     /// Reads no longer wait.
-    pub fn end_reading(&mut self) {
+    pub(crate) fn end_reading(&mut self) {
         self.incoming.is_shut = true;
         self.edges += 1;
     }
 
-    pub fn end_writing(&mut self, now: Time) {
+    pub(crate) fn end_writing(&mut self, now: Time) {
         if self.phase == Phase::Open && self.outgoing.flow == Flow::Flowing {
             (self.outgoing.flow, self.outgoing.ended_first) = (Flow::Draining, !self.incoming.has_ended);
             self.edges += 1;
@@ -431,7 +431,7 @@ impl Connection {
     }
 
     /// The program closes its socket. Unread bytes make that a reset.
-    pub fn close(&mut self, now: Time) {
+    pub(crate) fn close(&mut self, now: Time) {
         self.is_closed = true;
         self.last_news.extend(self.calls.take().into_iter().flat_map(|calls| calls.close(now)));
         if std::mem::take(&mut self.incoming.bytes).is_empty() && self.phase == Phase::Open {
@@ -446,12 +446,12 @@ impl Connection {
         self.incoming.has_ended && self.outgoing.flow == Flow::Ended
     }
 
-    pub fn is_connected(&self) -> bool {
+    pub(crate) fn is_connected(&self) -> bool {
         self.phase == Phase::Open && !self.is_finished()
     }
 
     /// Whether `bind` sees its port in use.
-    pub fn holds_port(&self, now: Time) -> bool {
+    pub(crate) fn holds_port(&self, now: Time) -> bool {
         let is_recent = now < self.heard_at + AFTERMATH;
         match self.phase {
             Phase::Dead => false,
@@ -460,7 +460,7 @@ impl Connection {
         }
     }
 
-    pub fn statistics(&self) -> Statistics {
+    pub(crate) fn statistics(&self) -> Statistics {
         let Outgoing { ref bytes, sent, acknowledged, flow, ended_first, .. } = self.outgoing;
         let state = match (self.phase, flow, self.incoming.has_ended) {
             (Phase::Opening, ..) => 2,
@@ -485,7 +485,7 @@ impl Connection {
         }
     }
 
-    pub fn ready(&self) -> u32 {
+    pub(crate) fn ready(&self) -> u32 {
         let is_dead = self.phase == Phase::Dead;
         let reads_ended = self.incoming.has_ended || self.incoming.is_shut;
         let writes_ended = self.outgoing.flow != Flow::Flowing;

@@ -13,12 +13,12 @@ pub(crate) struct Timer {
 }
 
 impl Timer {
-    pub fn has_expired(&self, now: Time) -> bool {
+    pub(crate) fn has_expired(&self, now: Time) -> bool {
         self.due.is_some_and(|due| due <= now.into())
     }
 
     /// How often it has expired since the last call, if at all.
-    pub fn take(&mut self, now: Time) -> Option<u64> {
+    pub(crate) fn take(&mut self, now: Time) -> Option<u64> {
         let (now, period) = (i128::from(now), i128::from(self.period));
         let due = self.due.take_if(|due| *due <= now)?;
         let count = 1 + (now - due).checked_div(period).unwrap_or(0);

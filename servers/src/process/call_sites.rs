@@ -53,7 +53,12 @@ fn patches(start: u64, old: impl IntoIterator<Item = u8>, new: Vec<u8>) -> Vec<P
 
 impl CallSites {
     /// The thread of a slot is suspended in this call. `is_free` says whether no breakpoint can be planted in a range of code.
-    pub fn note(&mut self, process: &Process, (slot, number): (usize, i64), is_free: impl FnOnce(Range<u64>) -> bool) {
+    pub(crate) fn note(
+        &mut self,
+        process: &Process,
+        (slot, number): (usize, i64),
+        is_free: impl FnOnce(Range<u64>) -> bool,
+    ) {
         self.calls += 1;
         if self.calls.is_multiple_of(SAMPLED) && self.jumps.len() as u64 + 1 < STUBS_MAX && !*IS_OFF {
             // A site that is not rewritten only costs time.
@@ -86,7 +91,7 @@ impl CallSites {
     }
 
     /// Gives the program its own code back, in which single steps can be counted.
-    pub fn restore(&mut self, process: &Process) -> io::Result<()> {
+    pub(crate) fn restore(&mut self, process: &Process) -> io::Result<()> {
         for jump in self.jumps.iter_mut().filter(|jump| !jump.is_empty()) {
             let back: Vec<_> = jump.drain(..).map(|it| Patch { old: it.new, new: it.old, ..it }).collect();
             process.patch(&back)?;

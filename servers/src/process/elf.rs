@@ -55,10 +55,10 @@ pub(crate) struct Invocation<'a> {
 
 impl Format {
     /// The most scripts that can be interpreters of one another.
-    pub const SCRIPTS_MAX: u32 = 5;
+    pub(crate) const SCRIPTS_MAX: u32 = 5;
 
     /// The error completes a sentence that begins with the file's name.
-    pub fn of(file: File) -> Result<Format, &'static str> {
+    pub(crate) fn of(file: File) -> Result<Format, &'static str> {
         let mut start = [0; FIRST_LINE_MAX];
         let length = file.read_at(&mut start, 0).map_err(|_| "cannot be read")?;
         let Some(rest) = start[..length].strip_prefix(b"#!") else { return Elf::parse(file).map(Format::Elf) };
@@ -112,7 +112,7 @@ impl Elf {
     }
 
     /// The address at which its first segment is linked.
-    pub fn first_address(&self) -> u64 {
+    pub(crate) fn first_address(&self) -> u64 {
         self.segments.iter().map(|it| it.address / PAGE * PAGE).min().unwrap_or(0)
     }
 
@@ -144,12 +144,12 @@ impl Elf {
         Ok((shift, end.wrapping_add(shift)))
     }
 
-    pub fn file(&self) -> &File {
+    pub(crate) fn file(&self) -> &File {
         &self.file
     }
 
     /// Fills an empty address space. Returns the registers with which its first thread starts, and how far it was moved.
-    pub fn load(
+    pub(crate) fn load(
         &self,
         linker: Option<&Elf>,
         space: &mut Space,

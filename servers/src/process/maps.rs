@@ -21,7 +21,7 @@ pub(crate) struct Mapping {
 
 impl Mapping {
     /// As `mprotect` takes it.
-    pub fn protection(&self) -> i32 {
+    pub(crate) fn protection(&self) -> i32 {
         let bits = [('r', PROT_READ), ('w', PROT_WRITE), ('x', PROT_EXEC)];
         bits.into_iter().filter(|(letter, _)| self.permissions.contains(*letter)).map(|(_, bit)| bit).sum()
     }
@@ -62,7 +62,7 @@ impl Process {
         Ok(protect(self, protection)?)
     }
 
-    pub fn mappings(&self) -> io::Result<Vec<Mapping>> {
+    pub(crate) fn mappings(&self) -> io::Result<Vec<Mapping>> {
         let number = |word: &str| u64::from_str_radix(word, 16).ok();
         let parse = |line: &str| {
             let (file, mut words) = (line.find('/').map_or("", |start| &line[start..]).into(), line.split(' '));
@@ -74,7 +74,7 @@ impl Process {
     }
 
     /// The programs and libraries that it has mapped, each with the distance by which its addresses were moved.
-    pub fn objects(&self) -> Vec<(String, u64)> {
+    pub(crate) fn objects(&self) -> Vec<(String, u64)> {
         let mut objects: Vec<(String, u64)> = Vec::new();
         for Mapping { range, offset, file, .. } in self.mappings().unwrap_or_default() {
             if offset == 0
@@ -88,7 +88,7 @@ impl Process {
     }
 
     /// The bytes of real memory that it has, without its mapped files. The number differs from run to run.
-    pub fn resident_bytes(&self) -> u64 {
+    pub(crate) fn resident_bytes(&self) -> u64 {
         let text = std::fs::read_to_string(format!("/proc/{}/statm", self.id.as_raw_pid())).unwrap_or_default();
         let pages = |field: usize| text.split(' ').nth(field).and_then(|it| it.parse::<u64>().ok()).unwrap_or(0);
         pages(1).saturating_sub(pages(2)) * PAGE

@@ -81,7 +81,7 @@ impl Drop for Process {
 
 impl Process {
     /// Starts a loader without a program.
-    pub fn spawn() -> Result<Process, String> {
+    pub(crate) fn spawn() -> Result<Process, String> {
         let spawn = || -> io::Result<Process> {
             raise_descriptor_limit();
             let ((orders_reader, orders), (reports, reports_writer)) = (io::pipe()?, io::pipe()?);
@@ -108,12 +108,12 @@ impl Process {
     }
 
     /// Its id on the host.
-    pub fn id(&self) -> i32 {
+    pub(crate) fn id(&self) -> i32 {
         self.id.as_raw_pid()
     }
 
     /// Copies the process, with the registers of all its threads.
-    pub fn fork(&self) -> Result<Process, String> {
+    pub(crate) fn fork(&self) -> Result<Process, String> {
         let cannot = |error: io::Error| format!("a process cannot be copied: {error}");
         let (orders_reader, orders) = io::pipe().map_err(cannot)?;
         let (reports, reports_writer) = io::pipe().map_err(cannot)?;
@@ -201,33 +201,33 @@ impl Process {
     }
 
     /// Reads its memory. The caller bounds the length.
-    pub fn read(&self, address: u64, length: usize) -> Result<Vec<u8>, Errno> {
+    pub(crate) fn read(&self, address: u64, length: usize) -> Result<Vec<u8>, Errno> {
         let mut bytes = vec![0; length];
         self.read_into(address, &mut bytes).map(|()| bytes)
     }
 
-    pub fn read_into(&self, address: u64, bytes: &mut [u8]) -> Result<(), Errno> {
+    pub(crate) fn read_into(&self, address: u64, bytes: &mut [u8]) -> Result<(), Errno> {
         let is_whole = bytes.is_empty() || raw::read(self.id, address, bytes).is_ok_and(|it| it == bytes.len());
         if is_whole { Ok(()) } else { Err(Errno::FAULT) }
     }
 
-    pub fn words<const N: usize>(&self, address: u64) -> Result<[u64; N], Errno> {
+    pub(crate) fn words<const N: usize>(&self, address: u64) -> Result<[u64; N], Errno> {
         let mut bytes = [[0; 8]; N];
         self.read_into(address, bytes.as_flattened_mut()).map(|()| bytes.map(u64::from_le_bytes))
     }
 
-    pub fn integer(&self, address: u64) -> Result<u32, Errno> {
+    pub(crate) fn integer(&self, address: u64) -> Result<u32, Errno> {
         let mut bytes = [0; 4];
         self.read_into(address, &mut bytes).map(|()| u32::from_le_bytes(bytes))
     }
 
     /// Reads a path, which ends at a zero.
-    pub fn text(&self, address: u64) -> Result<Vec<u8>, Errno> {
+    pub(crate) fn text(&self, address: u64) -> Result<Vec<u8>, Errno> {
         self.text_within(address, libc::PATH_MAX as usize)?.ok_or(Errno::NAMETOOLONG)
     }
 
     /// Reads the bytes before a zero. Returns `None` if there are `most` or more.
-    pub fn text_within(&self, address: u64, most: usize) -> Result<Option<Vec<u8>>, Errno> {
+    pub(crate) fn text_within(&self, address: u64, most: usize) -> Result<Option<Vec<u8>>, Errno> {
         let mut text = Vec::new();
         while text.len() < most {
             let next = address.wrapping_add(text.len() as u64);
@@ -241,12 +241,12 @@ impl Process {
         Ok(None)
     }
 
-    pub fn write(&self, address: u64, bytes: &[u8]) -> Result<(), Errno> {
+    pub(crate) fn write(&self, address: u64, bytes: &[u8]) -> Result<(), Errno> {
         let is_whole = bytes.is_empty() || raw::write(self.id, address, bytes).is_ok_and(|it| it == bytes.len());
         if is_whole { Ok(()) } else { Err(Errno::FAULT) }
     }
 
-    pub fn write_words(&self, address: u64, words: &[u64]) -> Result<(), Errno> {
+    pub(crate) fn write_words(&self, address: u64, words: &[u64]) -> Result<(), Errno> {
         self.write(address, &words.iter().flat_map(|word| word.to_le_bytes()).collect::<Vec<_>>())
     }
 }

@@ -29,7 +29,7 @@ fn only(core: usize) -> CpuSet {
 
 impl Pinned {
     /// Linux chooses the core, so workers that meet on one part again at their next run.
-    pub fn anywhere() -> Pinned {
+    pub(crate) fn anywhere() -> Pinned {
         // A thread that wakes up is placed on an idle core, if there is one.
         if CORE.get().is_none() {
             std::thread::sleep(Duration::from_micros(1));

@@ -32,7 +32,7 @@ fn lost(error: impl std::fmt::Display) -> String {
 }
 
 impl<'a> Probe<'a> {
-    pub fn new(space: &'a mut Space, slot: usize) -> Self {
+    pub(crate) fn new(space: &'a mut Space, slot: usize) -> Self {
         Probe { space, slot, guarded: Vec::new(), written: BTreeMap::new() }
     }
 
@@ -104,7 +104,7 @@ impl<'a> Probe<'a> {
 
     /// If the thread's registers and memory cycle, stops it at the same state of the cycle wherever it was. Returns a hash of
     /// that state. The cycle has to fit into the steps twice.
-    pub fn stop_in_cycle(&mut self, steps: usize) -> Result<Option<u64>, String> {
+    pub(crate) fn stop_in_cycle(&mut self, steps: usize) -> Result<Option<u64>, String> {
         let Some(states) = self.steps(steps)? else { return Ok(None) };
         let Some(cycle) = cycle_of(&states) else { return Ok(None) };
         if !self.comes_back_after(cycle.len())? {
@@ -115,7 +115,7 @@ impl<'a> Probe<'a> {
     }
 
     /// The same if only its instructions repeat. Returns the lowest address among them.
-    pub fn stop_in_loop(&mut self, steps: usize) -> Result<Option<u64>, String> {
+    pub(crate) fn stop_in_loop(&mut self, steps: usize) -> Result<Option<u64>, String> {
         let addresses: Vec<_> = self.steps(steps)?.into_iter().flatten().map(|(address, _)| address).collect();
         let Some(cycle) = cycle_of(&addresses) else { return Ok(None) };
         let first = first_of(cycle);

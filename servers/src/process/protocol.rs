@@ -4,72 +4,72 @@
 //! receives the descriptors that an order needs. Messages are arrays of words, so both sides read them without unsafe code.
 
 /// The loader's memory, as in `loader/layout.ld`. It begins with the vDSO.
-pub const LOADER: core::ops::Range<u64> = 0x7000_0000..0x7200_0000;
+pub(crate) const LOADER: core::ops::Range<u64> = 0x7000_0000..0x7200_0000;
 /// Room for the code to which rewritten call sites jump (`call_sites.rs`). The first stub is the loader's own. It takes the
 /// place of `syscall`, and expects the address behind that instruction in `rcx`.
-pub const STUBS: u64 = 0x7000_1000;
-pub const STUB_BYTES: u64 = 16;
-pub const STUBS_MAX: u64 = 64;
+pub(super) const STUBS: u64 = 0x7000_1000;
+pub(super) const STUB_BYTES: u64 = 16;
+pub(super) const STUBS_MAX: u64 = 64;
 /// The most threads of a process at one time. Each has a slot, which is its index in the two tables below.
-pub const SLOTS: usize = 4096;
+pub(crate) const SLOTS: usize = 4096;
 /// The address of a table with a [`Waiter`] for each slot.
-pub const WAITERS: u64 = 0x70F0_0000;
+pub(super) const WAITERS: u64 = 0x70F0_0000;
 /// The address of a byte that is set when the program reads the wall clock with a finer resolution than seconds.
-pub const HAS_READ_WALL_CLOCK: u64 = 0x70FF_0000;
+pub(super) const HAS_READ_WALL_CLOCK: u64 = 0x70FF_0000;
 /// The address of a table with a [`Context`] for each slot.
-pub const CONTEXTS: u64 = 0x7100_0000;
+pub(super) const CONTEXTS: u64 = 0x7100_0000;
 /// The most events in one report, which then fits into an atomic write to a pipe.
-pub const EVENTS_MAX: usize = 56;
+pub(super) const EVENTS_MAX: usize = 56;
 /// The bytes that are kept for the `xsave` area of a thread.
-pub const EXTENDED_BYTES: usize = 3840;
+pub(crate) const EXTENDED_BYTES: usize = 3840;
 /// The milliseconds of processor time after which a running program is reported as [`report::BUSY`].
-pub const BUSY_MILLISECONDS: u64 = 10;
+pub(crate) const BUSY_MILLISECONDS: u64 = 10;
 /// With this flag, the processor traps after each instruction.
-pub const TRAP_FLAG: u64 = 0x100;
+pub(super) const TRAP_FLAG: u64 = 0x100;
 /// A thread's turn ends at one in so many system calls.
-pub const TURN_CALLS: u64 = 8;
+pub(crate) const TURN_CALLS: u64 = 8;
 
 /// Whether no other thread runs before this call returns: `mmap`, `munmap`, `brk`, `rt_sigprocmask`, `mremap` and `madvise`.
 ///
 /// Allocators and garbage collectors make these calls while other threads may spin for them without any system call. It takes
 /// milliseconds to find such a thread.
-pub fn keeps_turn(call: u64) -> bool {
+pub(crate) fn keeps_turn(call: u64) -> bool {
     matches!(call, 9 | 11 | 12 | 14 | 25 | 28)
 }
 
 /// The registers of a thread that is not running.
 #[derive(Clone)]
 #[repr(C, align(64))]
-pub struct Context {
+pub(crate) struct Context {
     /// Indexed by the constants of [`register`].
     pub registers: [u64; 32],
     pub extended: [u8; EXTENDED_BYTES],
 }
 
 /// The first 23 registers are those of Linux's `sigcontext`.
-pub mod register {
-    pub const R8: usize = 0;
-    pub const R9: usize = 1;
-    pub const R10: usize = 2;
-    pub const RDI: usize = 8;
-    pub const RSI: usize = 9;
-    pub const RBX: usize = 11;
-    pub const RDX: usize = 12;
-    pub const RAX: usize = 13;
-    pub const RCX: usize = 14;
-    pub const RSP: usize = 15;
-    pub const RIP: usize = 16;
-    pub const FLAGS: usize = 17;
+pub(crate) mod register {
+    pub(crate) const R8: usize = 0;
+    pub(crate) const R9: usize = 1;
+    pub(crate) const R10: usize = 2;
+    pub(crate) const RDI: usize = 8;
+    pub(crate) const RSI: usize = 9;
+    pub(crate) const RBX: usize = 11;
+    pub(crate) const RDX: usize = 12;
+    pub(crate) const RAX: usize = 13;
+    pub(crate) const RCX: usize = 14;
+    pub(crate) const RSP: usize = 15;
+    pub(crate) const RIP: usize = 16;
+    pub(crate) const FLAGS: usize = 17;
     /// The error code, the number and the address of the last processor exception.
-    pub const EXCEPTION: [usize; 3] = [19, 20, 22];
-    pub const FS: usize = 23;
-    pub const GS: usize = 24;
+    pub(crate) const EXCEPTION: [usize; 3] = [19, 20, 22];
+    pub(crate) const FS: usize = 23;
+    pub(crate) const GS: usize = 24;
 }
 
 /// What the loader knows about a waiting thread. All zeros mean that only vopr can resume the thread.
 #[derive(Clone, Copy, Default)]
 #[repr(C)]
-pub struct Waiter {
+pub(super) struct Waiter {
     /// The time of the monotonic clock from which the thread may run, plus one. Zero if the loader must not run it.
     pub due: u64,
     /// What its call returns then.
@@ -80,29 +80,29 @@ pub struct Waiter {
 }
 
 /// An order is its kind and its operands.
-pub type Order = [u64; 11];
+pub(super) type Order = [u64; 11];
 
-pub mod order {
+pub(super) mod order {
     /// Runs threads. The operands are a [`super::Turn`].
-    pub const RUN: u64 = 0;
+    pub(crate) const RUN: u64 = 0;
     /// Makes a real system call. The operands are its number and its arguments.
-    pub const EXECUTE: u64 = 1;
+    pub(crate) const EXECUTE: u64 = 1;
     /// The same for `mmap`, with a descriptor from the socket.
-    pub const MAP_FILE: u64 = 2;
+    pub(crate) const MAP_FILE: u64 = 2;
     /// Copies the process. The copy takes its two pipes from the socket.
-    pub const FORK: u64 = 3;
+    pub(crate) const FORK: u64 = 3;
     /// After [`super::report::TRAP`]: the thread goes on with the registers of its context.
-    pub const GO_ON: u64 = 4;
+    pub(crate) const GO_ON: u64 = 4;
     /// After that report: the turn ends, and only vopr resumes the thread.
-    pub const END_TURN: u64 = 5;
+    pub(crate) const END_TURN: u64 = 5;
     /// After [`super::report::BUSY`]: the thread runs one instruction. The report has the signal that ends it, and the signal's
     /// address.
-    pub const STEP: u64 = 6;
+    pub(crate) const STEP: u64 = 6;
 }
 
 /// The operands of [`order::RUN`].
 #[derive(Clone, Copy)]
-pub struct Turn {
+pub(crate) struct Turn {
     /// The thread to resume.
     pub slot: usize,
     /// The result of its system call. Without one, its registers stay as they are.
@@ -124,7 +124,7 @@ pub struct Turn {
 }
 
 impl Turn {
-    pub fn encode(&self) -> Order {
+    pub(crate) fn encode(&self) -> Order {
         let Turn { slot, result, clocks: [monotonic, wall], readings, ticks_offset, seed, slots, .. } = *self;
         let flags = u64::from(result.is_some()) | u64::from(self.may_switch) << 1;
         let (result, epoll) = (result.unwrap_or(0) as u64, self.quiet_epoll.map_or(u64::MAX, u64::from));
@@ -132,7 +132,7 @@ impl Turn {
     }
 
     #[allow(dead_code, reason = "only the loader decodes")]
-    pub fn decode(order: Order) -> Turn {
+    pub(crate) fn decode(order: Order) -> Turn {
         let [_, slot, flags, result, monotonic, wall, readings, ticks_offset, seed, slots, epoll] = order;
         Turn {
             slot: slot as usize,
@@ -149,56 +149,56 @@ impl Turn {
 }
 
 /// A report begins with its kind, a value, and the number of events that follow.
-pub type Header = [u64; 3];
+pub(super) type Header = [u64; 3];
 
-pub mod report {
+pub(super) mod report {
     /// An order is done. The value is its result, or after a turn the new number of readings.
-    pub const DONE: u64 = 0;
+    pub(crate) const DONE: u64 = 0;
     /// The thread whose slot is the value is still computing. The turn waits for an order, as after [`TRAP`].
-    pub const BUSY: u64 = 1;
+    pub(crate) const BUSY: u64 = 1;
     /// A thread has got `SIGTRAP`, and the turn waits for an order. The value has the thread's slot in its lower half and the
     /// signal's code in the upper one. The signal's address takes the place of the number of events.
-    pub const TRAP: u64 = 2;
+    pub(crate) const TRAP: u64 = 2;
 }
 
 /// The kind of an event plus 256 times the slot of its thread, a value, and a system call's number and arguments.
-pub type RawEvent = [u64; 9];
+pub(super) type RawEvent = [u64; 9];
 
-pub mod event {
+pub(super) mod event {
     /// The thread waits for vopr to answer its call.
-    pub const CALL: u64 = 0;
+    pub(crate) const CALL: u64 = 0;
     /// It sleeps or waits for a private futex. The value is its deadline, or `u64::MAX`.
-    pub const PARKED: u64 = 1;
+    pub(crate) const PARKED: u64 = 1;
     /// The loader has answered its call with the value.
-    pub const ANSWERED: u64 = 2;
+    pub(crate) const ANSWERED: u64 = 2;
     /// Another thread has woken its futex.
-    pub const WOKEN: u64 = 3;
+    pub(crate) const WOKEN: u64 = 3;
     /// It has returned from its call with the value, and runs.
-    pub const RETURNED: u64 = 4;
+    pub(crate) const RETURNED: u64 = 4;
     /// It has caused a fault. The value is the signal, and the first two arguments are its code and its address.
-    pub const FAULT: u64 = 5;
+    pub(crate) const FAULT: u64 = 5;
 }
 
 /// The exit codes of a loader that cannot go on.
-pub mod failure {
-    pub const SET_UP: u64 = 101;
-    pub const SECCOMP: u64 = 102;
-    pub const PROCESSOR: u64 = 103;
-    pub const TICKS: u64 = 104;
-    pub const SIGNAL: u64 = 105;
+pub(super) mod failure {
+    pub(crate) const SET_UP: u64 = 101;
+    pub(crate) const SECCOMP: u64 = 102;
+    pub(crate) const PROCESSOR: u64 = 103;
+    pub(crate) const TICKS: u64 = 104;
+    pub(crate) const SIGNAL: u64 = 105;
 }
 
 /// The trace function for Python (`loader/python.rs`). It asks by `int3`, with a question in `rax` and operands in the
 /// registers of a call. It gets an answer in `rax`, a stamp in `rdi`, and in `rsi` how often it is not to ask again.
-pub mod python {
+pub(crate) mod python {
     /// The code that installs it for a thread, as in `loader/layout.ld`.
-    pub const ATTACH: u64 = 0x7000_1800;
+    pub(crate) const ATTACH: u64 = 0x7000_1800;
     /// The address of a word that says where the thread goes on after that.
-    pub const RESUME_AT: u64 = 0x70FF_1000;
+    pub(crate) const RESUME_AT: u64 = 0x70FF_1000;
     /// The address of the three current stamps. If the first is zero, the trace function removes itself.
-    pub const STAMPS: u64 = 0x70FF_1008;
+    pub(crate) const STAMPS: u64 = 0x70FF_1008;
     /// The address of a table with the address of each function of [`Api`].
-    pub const FUNCTIONS: u64 = 0x70FF_1020;
+    pub(crate) const FUNCTIONS: u64 = 0x70FF_1020;
 
     macro_rules! api {
         ($($function:ident = $symbol:literal,)*) => {
@@ -226,20 +226,20 @@ pub mod python {
         Number = "PyLong_AsLong",
     }
 
-    pub mod question {
-        pub const ATTACHED: u64 = 1;
+    pub(crate) mod question {
+        pub(crate) const ATTACHED: u64 = 1;
         /// With a code object, a line, and the kind of the event.
-        pub const LINE: u64 = 2;
+        pub(crate) const LINE: u64 = 2;
         /// With a code object, its name, its file, the names that it uses, and its flags.
-        pub const FUNCTION: u64 = 3;
+        pub(crate) const FUNCTION: u64 = 3;
         /// With a code object and a line. The thread has given up the interpreter's lock, and can be held.
-        pub const UNLOCKED: u64 = 4;
+        pub(crate) const UNLOCKED: u64 = 4;
     }
 
-    pub mod answer {
-        pub const GO_ON: u64 = 0;
-        pub const HOLD: u64 = 1;
-        pub const MUTE_FUNCTION: u64 = 2;
-        pub const DESCRIBE: u64 = 3;
+    pub(crate) mod answer {
+        pub(crate) const GO_ON: u64 = 0;
+        pub(crate) const HOLD: u64 = 1;
+        pub(crate) const MUTE_FUNCTION: u64 = 2;
+        pub(crate) const DESCRIBE: u64 = 3;
     }
 }

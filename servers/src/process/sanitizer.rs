@@ -19,7 +19,7 @@ pub(crate) enum Sanitizer {
 impl Sanitizer {
     /// Looks at the names that a program imports. A runtime that is linked in runs before all else, and names its
     /// variable among the constants.
-    pub fn of(program: &File) -> Option<Sanitizer> {
+    pub(crate) fn of(program: &File) -> Option<Sanitizer> {
         // The cache seeks, and other workers may share the position of this file.
         let cache = ReadCache::new(File::open(format!("/proc/self/fd/{}", program.as_raw_fd())).ok()?);
         let sections = FileHeader64::<LittleEndian>::parse(&cache).ok()?.sections(LittleEndian, &cache).ok()?;
@@ -37,7 +37,7 @@ impl Sanitizer {
     ///
     /// A report aborts the process, since an exit code could be taken for its answer to a fault. The search for leaks
     /// needs `ptrace`. vopr's own library is loaded first, and replaces no function that a sanitizer watches.
-    pub fn configure(self, environment: &mut Vec<Vec<u8>>) {
+    pub(crate) fn configure(self, environment: &mut Vec<Vec<u8>>) {
         let (name, options) = match self {
             Sanitizer::Address => ("ASAN_OPTIONS=", "abort_on_error=1:detect_leaks=0:verify_asan_link_order=0:"),
             Sanitizer::Thread => ("TSAN_OPTIONS=", "abort_on_error=1:halt_on_error=1:"),
@@ -51,7 +51,7 @@ impl Sanitizer {
     }
 
     /// The thread sanitizer accepts memory only in a few ranges. This is the end of the one around the program.
-    pub fn stack_end(self) -> Option<u64> {
+    pub(crate) fn stack_end(self) -> Option<u64> {
         matches!(self, Sanitizer::Thread).then_some(0x5670_0000_0000)
     }
 }

@@ -72,7 +72,7 @@ pub(crate) struct Request {
 
 impl Request {
     /// For private memory at exactly these addresses.
-    pub fn memory(range: Range<u64>) -> Request {
+    pub(crate) fn memory(range: Range<u64>) -> Request {
         let (protection, flags) = (PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE);
         Request { address: range.start, length: range.end - range.start, protection, flags, offset: 0 }
     }
@@ -100,7 +100,7 @@ fn pages(address: u64, length: u64) -> Result<Range<u64>, Errno> {
 }
 
 impl Space {
-    pub fn new() -> Result<Space, String> {
+    pub(crate) fn new() -> Result<Space, String> {
         Ok(Space {
             process: Process::spawn()?,
             regions: BTreeMap::new(),
@@ -110,7 +110,7 @@ impl Space {
         })
     }
 
-    pub fn fork(&self) -> Result<Space, String> {
+    pub(crate) fn fork(&self) -> Result<Space, String> {
         Ok(Space {
             process: self.process.fork()?,
             regions: self.regions.clone(),
@@ -121,7 +121,7 @@ impl Space {
     }
 
     /// Maps other objects with the same contents in the place of those that are mapped now.
-    pub fn replace_objects<'a>(
+    pub(crate) fn replace_objects<'a>(
         &mut self,
         mut replacement: impl FnMut(&Object) -> io::Result<Object>,
         file_of: impl Fn(u64) -> Option<&'a File>,
@@ -148,7 +148,7 @@ impl Space {
         Ok(())
     }
 
-    pub fn regions(&self) -> impl Iterator<Item = (Range<u64>, Option<&Source>)> {
+    pub(crate) fn regions(&self) -> impl Iterator<Item = (Range<u64>, Option<&Source>)> {
         self.regions.iter().map(|(start, region)| (*start..region.end, region.source.as_ref()))
     }
 
@@ -159,11 +159,11 @@ impl Space {
     }
 
     /// What is mapped at an address, with the offset of that very byte.
-    pub fn source_at(&self, address: u64) -> Option<Source> {
+    pub(crate) fn source_at(&self, address: u64) -> Option<Source> {
         self.region_from(address)?.source
     }
 
-    pub fn is_mapped(&self, mut range: Range<u64>) -> bool {
+    pub(crate) fn is_mapped(&self, mut range: Range<u64>) -> bool {
         while let Some(region) = self.region_from(range.start).filter(|_| !range.is_empty()) {
             range.start = region.end;
         }
@@ -216,7 +216,7 @@ impl Space {
         self.regions.insert(range.start, Region { end: range.end, source });
     }
 
-    pub fn map(
+    pub(crate) fn map(
         &mut self,
         request: Request,
         file: Option<BorrowedFd<'_>>,
@@ -245,7 +245,7 @@ impl Space {
         Ok(range.start)
     }
 
-    pub fn unmap(&mut self, address: u64, length: u64) -> Result<(), Errno> {
+    pub(crate) fn unmap(&mut self, address: u64, length: u64) -> Result<(), Errno> {
         let range = pages(address, length).map_err(|_| Errno::INVAL)?;
         self.process.execute(libc::SYS_munmap, &[address, length], None)?;
         self.forget(&range);
@@ -253,7 +253,13 @@ impl Space {
     }
 
     /// Resizes a mapping. It moves to `target`, or else only if it has to and `may_move`.
-    pub fn remap(&mut self, old: (u64, u64), length: u64, may_move: bool, target: Option<u64>) -> Result<u64, Errno> {
+    pub(crate) fn remap(
+        &mut self,
+        old: (u64, u64),
+        length: u64,
+        may_move: bool,
+        target: Option<u64>,
+    ) -> Result<u64, Errno> {
         let old = pages(old.0, old.1).map_err(|_| Errno::INVAL)?;
         let source = self.region_from(old.start).ok_or(Errno::FAULT)?.source;
         let in_place = pages(old.start, length).and_then(|new| {
@@ -275,12 +281,12 @@ impl Space {
         Ok(new.start)
     }
 
-    pub fn advise(&mut self, address: u64, length: u64, advice: i32) -> Result<(), Errno> {
+    pub(crate) fn advise(&mut self, address: u64, length: u64, advice: i32) -> Result<(), Errno> {
         self.process.execute(libc::SYS_madvise, &[address, length, advice as u64], None).map(drop)
     }
 
     /// Moves the end of the heap, if that is possible. Returns the end.
-    pub fn set_break(&mut self, end: u64) -> u64 {
+    pub(crate) fn set_break(&mut self, end: u64) -> u64 {
         if (self.heap.start..USER.end).contains(&end) {
             let (old, new) = (self.heap.end.next_multiple_of(PAGE), end.next_multiple_of(PAGE));
             let moved = match new.cmp(&old) {

@@ -30,7 +30,7 @@ impl Process {
     /// changed its own code, which is then left alone.
     ///
     /// Linux writes through `/proc/PID/mem` although the pages are read-only, so the program sees no other mappings.
-    pub fn patch(&self, patches: &[Patch]) -> io::Result<Vec<bool>> {
+    pub(crate) fn patch(&self, patches: &[Patch]) -> io::Result<Vec<bool>> {
         let memory = File::options().read(true).write(true).open(format!("/proc/{}/mem", self.id()))?;
         let mut applied = Vec::new();
         for close in patches.chunk_by(|one, next| next.address.wrapping_sub(one.address) <= PAGE) {
@@ -48,22 +48,22 @@ impl Process {
     }
 
     /// The address of the next instruction of a thread that is not running.
-    pub fn instruction(&self, slot: usize) -> Result<u64, Errno> {
+    pub(crate) fn instruction(&self, slot: usize) -> Result<u64, Errno> {
         self.words(place_of(slot, register::RIP)).map(|[address]| address)
     }
 
-    pub fn set_instruction(&self, slot: usize, address: u64) -> Result<(), Errno> {
+    pub(crate) fn set_instruction(&self, slot: usize, address: u64) -> Result<(), Errno> {
         self.write_words(place_of(slot, register::RIP), &[address])
     }
 
     /// Decides whether a thread traps after its next instruction.
-    pub fn set_stepping(&self, slot: usize, steps: bool) -> Result<(), Errno> {
+    pub(crate) fn set_stepping(&self, slot: usize, steps: bool) -> Result<(), Errno> {
         let [flags] = self.words(place_of(slot, register::FLAGS))?;
         self.write_words(place_of(slot, register::FLAGS), &[if steps { flags | TRAP_FLAG } else { flags & !TRAP_FLAG }])
     }
 
     /// Answers the report of a trap: the thread goes on as if nothing had happened, or the turn ends.
-    pub fn leave_trap(&self, goes_on: bool) {
+    pub(crate) fn leave_trap(&self, goes_on: bool) {
         self.order(&[if goes_on { order::GO_ON } else { order::END_TURN }]);
     }
 }

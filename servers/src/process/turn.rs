@@ -53,11 +53,11 @@ pub(crate) enum Report {
 }
 
 impl Process {
-    pub fn begin_turn(&mut self, turn: &Turn) {
+    pub(crate) fn begin_turn(&mut self, turn: &Turn) {
         self.order(&turn.encode());
     }
 
-    pub fn next_report(&mut self) -> Result<Report, String> {
+    pub(crate) fn next_report(&mut self) -> Result<Report, String> {
         let [kind, readings, count]: Header = self.receive()?;
         if kind == report::BUSY {
             return Ok(Report::Busy(readings as usize % SLOTS));
@@ -69,12 +69,12 @@ impl Process {
         Ok(Report::Done { readings, events })
     }
 
-    pub fn has_read_wall_clock(&self) -> bool {
+    pub(crate) fn has_read_wall_clock(&self) -> bool {
         self.integer(HAS_READ_WALL_CLOCK) != Ok(0)
     }
 
     /// Tells the loader that vopr has ended the wait of a thread, so that only vopr resumes the thread.
-    pub fn unpark(&self, slot: usize) {
+    pub(crate) fn unpark(&self, slot: usize) {
         let _ = self.write(WAITERS + (slot * size_of::<Waiter>()) as u64, &[0; size_of::<Waiter>()]);
     }
 }

@@ -39,7 +39,7 @@ impl Root {
     }
 
     /// Looks up `USER` or `USER:GROUP`. Each is a name or a number.
-    pub fn account(&self, text: &str) -> Result<Account, String> {
+    pub(crate) fn account(&self, text: &str) -> Result<Account, String> {
         let (user, group) = text.split_once(':').map_or((text, None), |(user, group)| (user, Some(group)));
         let (users, groups) = (self.table("/etc/passwd")?, self.table("/etc/group")?);
         let find = |table, word: &str, file: &str| {

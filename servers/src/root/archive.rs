@@ -120,7 +120,7 @@ fn index(file: &File) -> io::Result<BTreeMap<Vec<u8>, ArchiveEntry>> {
 
 impl Archive {
     /// The error completes a sentence that begins with the archive's name.
-    pub fn read(path: PathBuf) -> Result<Archive, String> {
+    pub(super) fn read(path: PathBuf) -> Result<Archive, String> {
         if !path.is_file() {
             return Err("is neither a folder nor a file".into());
         }
@@ -142,22 +142,22 @@ impl Archive {
         Ok(Archive { path, entries, contents: Mutex::new(Contents { archive, in_memory: BTreeMap::new() }) })
     }
 
-    pub fn metadata(&self, path: &[u8]) -> Option<Metadata> {
+    pub(super) fn metadata(&self, path: &[u8]) -> Option<Metadata> {
         self.entries.get(path).map(|entry| entry.metadata.clone())
     }
 
-    pub fn withholds(&self, path: &[u8]) -> bool {
+    pub(super) fn withholds(&self, path: &[u8]) -> bool {
         self.entries.get(path).is_some_and(|entry| entry.is_withheld)
     }
 
-    pub fn list(&self, path: &[u8]) -> BTreeSet<Vec<u8>> {
+    pub(super) fn list(&self, path: &[u8]) -> BTreeSet<Vec<u8>> {
         let prefix = join(path, b"");
         let below = self.entries.range(prefix.clone()..).map_while(|(path, _)| path.strip_prefix(&prefix[..]));
         below.filter(|name| !name.is_empty() && !name.contains(&b'/')).map(<[u8]>::to_vec).collect()
     }
 
     /// A regular file, with the name that Linux gives it.
-    pub fn open(&self, path: &[u8]) -> Result<(Arc<File>, PathBuf), OpenError> {
+    pub(super) fn open(&self, path: &[u8]) -> Result<(Arc<File>, PathBuf), OpenError> {
         let Some(&ArchiveEntry { position: Some(position), ref metadata, .. }) = self.entries.get(path) else {
             return Err(OpenError::NotPacked);
         };

@@ -61,7 +61,7 @@ impl Metadata {
     }
 
     /// `S_IFDIR`, `S_IFLNK` or `S_IFREG`.
-    pub fn kind(&self) -> u32 {
+    pub(crate) fn kind(&self) -> u32 {
         self.mode & S_IFMT
     }
 }
@@ -77,7 +77,7 @@ pub(crate) struct RootFile {
 
 impl RootFile {
     /// Learns its credentials, and returns what kind of file it is.
-    pub fn examine(&self, secrets: &Secrets, moment: Moment) -> FileKind {
+    pub(crate) fn examine(&self, secrets: &Secrets, moment: Moment) -> FileKind {
         let path = String::from_utf8_lossy(&self.path);
         if FileKind::is_installed(&path, self.metadata.mode) {
             return FileKind::default();
@@ -89,7 +89,7 @@ impl RootFile {
     }
 
     /// The bytes that are searched for credentials.
-    pub fn start(&self) -> Vec<u8> {
+    pub(crate) fn start(&self) -> Vec<u8> {
         let mut start = vec![0; EXAMINED_MAX.min(self.metadata.size as usize)];
         let length = self.file.read_at(&mut start, 0).unwrap_or(0);
         start.truncate(length);
@@ -153,13 +153,13 @@ pub(crate) fn host_error(error: &std::io::Error) -> Errno {
 
 impl Root {
     /// The files of the host, with the folder of a cluster file if there is one.
-    pub fn of_host(here: Option<&Path>) -> Root {
+    pub(crate) fn of_host(here: Option<&Path>) -> Root {
         let here = here.map(|here| here.canonicalize().unwrap_or_else(|_| here.into()));
         Root { base: Base::Folder("/".into()), here, supplier: None, secrets: Arc::default(), used: Mutex::default() }
     }
 
     /// The files of a folder or of a tar archive, whose path is relative to `here`.
-    pub fn of(path: &str, here: &Path) -> Result<Root, String> {
+    pub(crate) fn of(path: &str, here: &Path) -> Result<Root, String> {
         let wrong = |why: String| format!("the root {path} {why}");
         let real = here.join(path).canonicalize().map_err(|error| wrong(format!("cannot be read: {error}")))?;
         if real.is_dir() {
@@ -175,7 +175,7 @@ impl Root {
         })
     }
 
-    pub fn with_secrets(self, secrets: &Arc<Secrets>) -> Root {
+    pub(crate) fn with_secrets(self, secrets: &Arc<Secrets>) -> Root {
         Root { secrets: secrets.clone(), ..self }
     }
 
@@ -183,7 +183,7 @@ impl Root {
         matches!(&self.base, Base::Folder(folder) if folder == Path::new("/"))
     }
 
-    pub fn archive(&self) -> Option<&Path> {
+    pub(crate) fn archive(&self) -> Option<&Path> {
         if let Base::Archive(archive) = &self.base { Some(&archive.path) } else { None }
     }
 
@@ -196,7 +196,7 @@ impl Root {
     }
 
     /// Calls `work` with an equal root. Also returns the paths that it has looked up there.
-    pub fn watch<T>(&self, work: impl FnOnce(Arc<Root>) -> T) -> (T, Vec<Vec<u8>>) {
+    pub(crate) fn watch<T>(&self, work: impl FnOnce(Arc<Root>) -> T) -> (T, Vec<Vec<u8>>) {
         let own = Arc::new(Root {
             base: self.base.clone(),
             here: self.here.clone(),
@@ -230,13 +230,13 @@ impl Root {
     }
 
     /// The real file that holds the regular file at a path, which may have links. That may be the archive.
-    pub fn holder_of(&self, path: &[u8]) -> Option<PathBuf> {
+    pub(crate) fn holder_of(&self, path: &[u8]) -> Option<PathBuf> {
         let (resolved, _) = self.resolve(path).filter(|(_, it)| it.kind() == S_IFREG)?;
         self.real(if self.is_host() { path } else { &resolved }).or_else(|| self.archive().map(Into::into))
     }
 
     /// Sockets, pipes and devices do not exist, and neither does what the real user cannot look up.
-    pub fn metadata(&self, path: &[u8]) -> Result<Metadata, Errno> {
+    pub(crate) fn metadata(&self, path: &[u8]) -> Result<Metadata, Errno> {
         self.note(path, false);
         let found = match (self.real(path), &self.base) {
             // A run must not depend on where the project is, or on who has checked it out.
@@ -260,7 +260,7 @@ impl Root {
         found.or_else(|| usual().map(Metadata::directory)).ok_or(Errno::NOENT)
     }
 
-    pub fn open(&self, path: &[u8]) -> Result<RootFile, OpenError> {
+    pub(crate) fn open(&self, path: &[u8]) -> Result<RootFile, OpenError> {
         let metadata = self.metadata(path).map_err(OpenError::Failed)?;
         let (file, real) = match (self.real(path), &self.base) {
             (Some(real), _) if metadata.kind() == S_IFREG => {
@@ -285,7 +285,7 @@ impl Root {
     }
 
     /// The names in a directory.
-    pub fn list(&self, path: &[u8]) -> BTreeSet<Vec<u8>> {
+    pub(crate) fn list(&self, path: &[u8]) -> BTreeSet<Vec<u8>> {
         let is_stored = |kind: std::fs::FileType| kind.is_dir() || kind.is_file() || kind.is_symlink();
         let mut names = match (self.real(path), &self.base) {
             (Some(real), _) => {

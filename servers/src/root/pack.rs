@@ -60,7 +60,7 @@ fn append(
 
 impl Root {
     /// Returns the files that runs have read.
-    pub fn pack(&self, into: impl Write) -> io::Result<Vec<Packed>> {
+    pub(crate) fn pack(&self, into: impl Write) -> io::Result<Vec<Packed>> {
         let mut paths = self.used().paths.clone();
         for (directory, names) in &self.used().listed {
             for name in names {

@@ -13,7 +13,7 @@ const SCRIPT_BYTES_MAX: u64 = 1 << 16;
 
 impl Root {
     /// Looks a name up in vopr's own `PATH` on the host, and in these folders or the usual ones in another root.
-    pub fn find_program(&self, name: &str, folders: Option<&str>) -> Result<PathBuf, String> {
+    pub(crate) fn find_program(&self, name: &str, folders: Option<&str>) -> Result<PathBuf, String> {
         let path = if self.is_host() {
             let folders = std::env::var_os("PATH").unwrap_or_default();
             let missing =
@@ -30,23 +30,23 @@ impl Root {
     }
 
     /// The names in a folder whose path may have links.
-    pub fn list_behind_links(&self, path: &Path) -> Vec<Vec<u8>> {
+    pub(crate) fn list_behind_links(&self, path: &Path) -> Vec<Vec<u8>> {
         let folder = self.resolve(path.as_os_str().as_bytes()).filter(|(_, it)| it.kind() == libc::S_IFDIR);
         folder.into_iter().flat_map(|(path, _)| self.list(&path)).collect()
     }
 
-    pub fn is_executable(&self, path: &Path) -> bool {
+    pub(crate) fn is_executable(&self, path: &Path) -> bool {
         self.resolve(path.as_os_str().as_bytes())
             .is_some_and(|(_, it)| it.kind() == libc::S_IFREG && it.mode & 0o111 != 0)
     }
 
     /// The regular file at a path that may have links.
-    pub fn open_behind_links(&self, path: &Path) -> Option<RootFile> {
+    pub(crate) fn open_behind_links(&self, path: &Path) -> Option<RootFile> {
         self.open(&self.resolve(path.as_os_str().as_bytes())?.0).ok()
     }
 
     /// The text of a file, if it is a script for a shell.
-    pub fn shell_script(&self, path: &Path) -> Option<String> {
+    pub(crate) fn shell_script(&self, path: &Path) -> Option<String> {
         let file = self.open_behind_links(path)?;
         let mut bytes = vec![0; file.metadata.size.min(SCRIPT_BYTES_MAX) as usize];
         file.file.read_exact_at(&mut bytes, 0).ok()?;
@@ -56,7 +56,7 @@ impl Root {
     }
 
     /// Only on the host does that include the libraries, since their linker has to run outside of a machine.
-    pub fn check_program(&self, path: &Path, environment: &[(String, String)]) -> Result<Program, String> {
+    pub(crate) fn check_program(&self, path: &Path, environment: &[(String, String)]) -> Result<Program, String> {
         let bytes = path.as_os_str().as_bytes();
         if let Some((real, here)) = self.real(bytes).zip(self.here.as_ref()).filter(|_| self.is_host()) {
             let on_host =

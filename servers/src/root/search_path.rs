@@ -15,7 +15,7 @@ pub(super) const FOLDERS: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/
 
 impl Root {
     /// The `PATH` for commands that name these programs. A root that an earlier release has packed has none.
-    pub fn search_path(&self, programs: &BTreeSet<String>) -> Option<String> {
+    pub(crate) fn search_path(&self, programs: &BTreeSet<String>) -> Option<String> {
         let path = if self.is_host() {
             of_host(programs, &std::env::var_os("PATH").unwrap_or_default())
         } else if self.here.is_none() {

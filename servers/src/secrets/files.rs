@@ -34,7 +34,7 @@ pub(crate) struct FileKind {
 impl FileKind {
     /// Whether a file belongs to the system or to a package, and so has nothing of the user. `path` is the one that
     /// programs see.
-    pub fn is_installed(path: &str, mode: u32) -> bool {
+    pub(crate) fn is_installed(path: &str, mode: u32) -> bool {
         let (folder, name) = path.rsplit_once('/').unwrap_or(("", path));
         // A project may have a `bin` or a `lib` of its own.
         let own_top = folder.strip_prefix("/vopr-host/").map(|own| own.split("/.").next().unwrap_or(own));
@@ -46,7 +46,7 @@ impl FileKind {
     }
 
     /// The kind of a file that begins with these bytes.
-    pub fn of(path: &str, mode: u32, start: &[u8]) -> FileKind {
+    pub(crate) fn of(path: &str, mode: u32, start: &[u8]) -> FileKind {
         if start.starts_with(ELF) || FileKind::is_installed(path, mode) {
             return FileKind::default();
         }
@@ -81,7 +81,7 @@ impl FileKind {
     }
 
     /// Why no report has this file of a node's disk, if so. Servers make most of their data private.
-    pub fn of_data(name: &str, content: &[u8]) -> Option<&'static str> {
+    pub(crate) fn of_data(name: &str, content: &[u8]) -> Option<&'static str> {
         if name.starts_with('.') {
             return Some(HIDDEN);
         }
@@ -90,7 +90,7 @@ impl FileKind {
     }
 
     /// This kind, for a file that may have nothing to do with the cluster. Only what it calls a credential counts.
-    pub fn in_passing(self) -> FileKind {
+    pub(crate) fn in_passing(self) -> FileKind {
         let syntax = self.syntax.map(|syntax| if syntax == Syntax::Private { Syntax::Settings } else { syntax });
         FileKind { withheld: None, syntax }
     }

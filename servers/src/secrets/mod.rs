@@ -55,7 +55,7 @@ struct Secret {
 
 impl Secrets {
     /// Learns from a variable of the cluster file.
-    pub fn learn_variable(&self, name: &str, value: &str) {
+    pub(crate) fn learn_variable(&self, name: &str, value: &str) {
         if looks::is_credential(name, value) || looks::is_random(value) {
             self.add(name, value.as_bytes());
         }
@@ -65,7 +65,7 @@ impl Secrets {
     }
 
     /// Learns from the words of a command.
-    pub fn learn_command(&self, words: &[String]) {
+    pub(crate) fn learn_command(&self, words: &[String]) {
         // A word may have spaces and quotes, which would end a value in the joined text.
         let assigned = words.iter().filter_map(|word| word.split_once('=')).filter(|(name, _)| !name.contains(' '));
         let options = words.windows(2).map(|pair| (&*pair[0], &*pair[1]));
@@ -81,14 +81,14 @@ impl Secrets {
     }
 
     /// Learns from a text with commands.
-    pub fn learn_script(&self, text: &str) {
+    pub(crate) fn learn_script(&self, text: &str) {
         for Found { name, range } in scan::credentials(text, Syntax::Shell) {
             self.add(name, text[range].as_bytes());
         }
     }
 
     /// Learns from the content of a file, or from its first [`EXAMINED_MAX`] bytes.
-    pub fn learn_file(&self, kind: FileKind, path: &str, content: &[u8], moment: Moment) {
+    pub(crate) fn learn_file(&self, kind: FileKind, path: &str, content: &[u8], moment: Moment) {
         let name = path.rsplit('/').next().unwrap_or(path);
         if kind.withheld == Some(files::KEY) && kind.syntax.is_none() {
             // A node may copy a binary key to its disk.
@@ -155,12 +155,12 @@ impl Secrets {
     }
 
     /// These bytes of a node with [`MASK`] for each known value, and for each value that they call a password.
-    pub fn mask<'a>(&self, bytes: &'a [u8]) -> Cow<'a, [u8]> {
+    pub(crate) fn mask<'a>(&self, bytes: &'a [u8]) -> Cow<'a, [u8]> {
         self.mask_with(bytes, Vec::new())
     }
 
     /// The same for a piece of a stream, such as one write. A value may begin before it, or end after it.
-    pub fn mask_piece<'a>(&self, bytes: &'a [u8]) -> Cow<'a, [u8]> {
+    pub(crate) fn mask_piece<'a>(&self, bytes: &'a [u8]) -> Cow<'a, [u8]> {
         let mut ranges = Vec::new();
         for value in self.0.read().unwrap_or_else(PoisonError::into_inner).keys() {
             let mut lengths = (PIECE_LENGTH..value.len().min(bytes.len() + 1)).rev();
@@ -191,12 +191,12 @@ impl Secrets {
     }
 
     /// The same as text.
-    pub fn text(&self, bytes: &[u8]) -> String {
+    pub(crate) fn text(&self, bytes: &[u8]) -> String {
         String::from_utf8_lossy(&self.mask(bytes)).into_owned()
     }
 
     /// Overwrites the known values in the copy of a file. Returns their names, if it had any.
-    pub fn blank(&self, content: &mut [u8]) -> Option<Omission> {
+    pub(crate) fn blank(&self, content: &mut [u8]) -> Option<Omission> {
         let mut all = Vec::new();
         // A plain word in a program is rather a part of its code than the password.
         let is_program = content.starts_with(files::ELF);

@@ -56,22 +56,22 @@ pub(crate) struct Wanted<'a> {
 }
 
 impl Graph {
-    pub fn new(transactions: usize) -> Self {
+    pub(crate) fn new(transactions: usize) -> Self {
         Graph { nodes: transactions as u32, ..Graph::default() }
     }
 
-    pub fn hub(&mut self) -> usize {
+    pub(crate) fn hub(&mut self) -> usize {
         self.nodes += 1;
         self.nodes as usize - 1
     }
 
-    pub fn link(&mut self, from: usize, to: usize, kind: Kind, key: u64) {
+    pub(crate) fn link(&mut self, from: usize, to: usize, kind: Kind, key: u64) {
         if from != to {
             self.edges.push(Edge { from: from as u32, to: to as u32, kind, key });
         }
     }
 
-    pub fn finish(&mut self) {
+    pub(crate) fn finish(&mut self) {
         self.edges.sort_by_key(|edge| (edge.from, edge.kind));
         self.starts = vec![0; self.nodes as usize + 1];
         self.edges.iter().for_each(|edge| self.starts[edge.from as usize + 1] += 1);
@@ -95,7 +95,7 @@ impl Graph {
     }
 
     /// A short cycle, as edges between transactions.
-    pub fn cycle(&self, wanted: Wanted<'_>) -> Option<Vec<Edge>> {
+    pub(crate) fn cycle(&self, wanted: Wanted<'_>) -> Option<Vec<Edge>> {
         let states = self.any_cycle(wanted)?;
         let is_transaction = |state: &u32| self.edges_of(*state).all(|edge| self.edges[edge].kind != Kind::Onward);
         let starts = states.into_iter().filter(is_transaction).take(STARTS_MAX);
@@ -103,7 +103,11 @@ impl Graph {
     }
 
     /// A cycle with exactly one read-write edge, in a graph that has no cycle without such an edge.
-    pub fn single_read_write(&self, transactions: usize, budget: &mut Budget) -> Result<Option<Vec<Edge>>, GaveUp> {
+    pub(crate) fn single_read_write(
+        &self,
+        transactions: usize,
+        budget: &mut Budget,
+    ) -> Result<Option<Vec<Edge>>, GaveUp> {
         // Hubs begin just before the first transaction that they lead to.
         let mut times: Vec<u64> = (0..u64::from(self.nodes)).map(|node| 2 * node + 1).collect();
         for hub in (transactions..times.len()).rev() {

@@ -14,7 +14,7 @@ pub(super) enum Conclusion {
 }
 
 impl Conclusion {
-    pub fn of(verdict: Verdict, (count, noun): (u64, &'static str)) -> Self {
+    pub(super) fn of(verdict: Verdict, (count, noun): (u64, &'static str)) -> Self {
         match (verdict, NonZeroU64::new(count)) {
             (Verdict::Invalid(witness), _) => Conclusion::Violated(witness),
             (Verdict::Undecided(why), _) => Conclusion::Undecided(why),
@@ -23,11 +23,11 @@ impl Conclusion {
         }
     }
 
-    pub fn examined(&self) -> Option<(u64, &'static str)> {
+    pub(super) fn examined(&self) -> Option<(u64, &'static str)> {
         if let Conclusion::Held(count, noun) = self { Some((count.get(), noun)) } else { None }
     }
 
-    pub fn verdict(self) -> Verdict {
+    pub(super) fn verdict(self) -> Verdict {
         match self {
             Conclusion::Violated(witness) => Verdict::Invalid(witness),
             Conclusion::Held(..) => Verdict::Valid,

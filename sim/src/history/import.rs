@@ -250,7 +250,7 @@ pub(crate) struct Importer<W: Importable> {
 }
 
 impl<W: Importable> Importer<W> {
-    pub fn new(workload: W) -> Self {
+    pub(crate) fn new(workload: W) -> Self {
         Importer::with(workload, if W::SPLITS { Pairs::Unsure(Vec::new()) } else { Pairs::AreValues })
     }
 

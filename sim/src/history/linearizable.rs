@@ -60,7 +60,7 @@ impl<M: Model> Copy for Item<'_, M> {}
 
 impl<'a, M: Model> Item<'a, M> {
     /// `None` for a call that has failed.
-    pub fn of(index: usize, call: &'a Call<M::Operation, M::Output>) -> Option<Self> {
+    pub(crate) fn of(index: usize, call: &'a Call<M::Operation, M::Output>) -> Option<Self> {
         let (operation, output, invoked) = (&call.operation, call.output(), call.invoked.order);
         (!call.has_failed()).then(|| Item {
             index,
@@ -90,7 +90,7 @@ pub(crate) enum Found<Output> {
 }
 
 impl<Output> Found<Output> {
-    pub fn refutes(&self, call: usize) -> bool {
+    pub(crate) fn refutes(&self, call: usize) -> bool {
         matches!(self, Found::Refuted { index, .. } if *index == call)
     }
 }

@@ -63,30 +63,30 @@ struct Search<'a> {
 
 impl Polygraph {
     /// Adds an event. Events are numbered from 0.
-    pub fn event(&mut self, time: u64) -> u32 {
+    pub(crate) fn event(&mut self, time: u64) -> u32 {
         self.times.push(time);
         self.times.len() as u32 - 1
     }
 
     /// Adds an event that follows all of these.
-    pub fn after(&mut self, events: &[u32]) -> u32 {
+    pub(crate) fn after(&mut self, events: &[u32]) -> u32 {
         let next = self.event(events.iter().map(|event| self.times[*event as usize]).max().unwrap_or(0));
         self.edges.extend(events.iter().map(|event| (*event, next)));
         next
     }
 
-    pub fn link(&mut self, from: u32, to: u32) {
+    pub(crate) fn link(&mut self, from: u32, to: u32) {
         if from != to {
             self.edges.push((from, to));
         }
     }
 
     /// No two of these spans may overlap.
-    pub fn keep_apart(&mut self, spans: Vec<Span>) {
+    pub(crate) fn keep_apart(&mut self, spans: Vec<Span>) {
         self.groups.push(spans);
     }
 
-    pub fn solve(mut self, budget: &mut Budget) -> Result<Solution, GaveUp> {
+    pub(crate) fn solve(mut self, budget: &mut Budget) -> Result<Solution, GaveUp> {
         let memory = Budget::of(BYTES_MAX + BYTES_PER_EVENT * self.times.len() as u64);
         let mut search = Search { order: Topological::new(&self.times), choices: Vec::new(), budget, memory };
         // The edges that move nothing come first.

@@ -79,7 +79,7 @@ pub(crate) struct Recorder<W: Workload> {
 }
 
 impl<W: Workload> Recorder<W> {
-    pub fn new(workload: W) -> Self {
+    pub(crate) fn new(workload: W) -> Self {
         Recorder { workload, history: History::default(), of_setup: Vec::new(), chosen: Vec::new(), is_frozen: false }
     }
 

@@ -29,7 +29,7 @@ pub(super) struct Topological {
 
 impl Topological {
     /// A graph without edges, whose nodes begin in the order of these times.
-    pub fn new(times: &[u64]) -> Self {
+    pub(super) fn new(times: &[u64]) -> Self {
         let mut nodes: Vec<u32> = (0..times.len() as u32).collect();
         nodes.sort_by_key(|node| times[*node as usize]);
         let mut places = vec![0; nodes.len()];
@@ -41,12 +41,12 @@ impl Topological {
         Topological { nodes, places, incoming, reached, searches: 0 }
     }
 
-    pub fn is_before(&self, one: u32, other: u32) -> bool {
+    pub(super) fn is_before(&self, one: u32, other: u32) -> bool {
         self.places[one as usize] < self.places[other as usize]
     }
 
     /// Adds an edge, or returns the cycle that it would close.
-    pub fn insert(&mut self, link: Link, budget: &mut Budget) -> Result<Option<Vec<Link>>, GaveUp> {
+    pub(super) fn insert(&mut self, link: Link, budget: &mut Budget) -> Result<Option<Vec<Link>>, GaveUp> {
         if !self.is_before(link.from, link.to) {
             if let Some(cycle) = self.cycle(link, budget)? {
                 return Ok(Some(cycle));
@@ -66,12 +66,12 @@ impl Topological {
         Ok(None)
     }
 
-    pub fn remove(&mut self, to: u32, label: u32) {
+    pub(super) fn remove(&mut self, to: u32, label: u32) {
         self.incoming[to as usize].retain(|link| link.label != label);
     }
 
     /// The cycle that this edge would close. Marks the nodes between its ends that lead to its source.
-    pub fn cycle(&mut self, link: Link, budget: &mut Budget) -> Result<Option<Vec<Link>>, GaveUp> {
+    pub(super) fn cycle(&mut self, link: Link, budget: &mut Budget) -> Result<Option<Vec<Link>>, GaveUp> {
         self.searches += 1;
         let mut met = vec![link];
         let mut queue = BinaryHeap::from([Reverse((0, 0))]);

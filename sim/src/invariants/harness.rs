@@ -46,26 +46,26 @@ pub(in crate::invariants) fn found(position: u64, version: u64, number: u32) -> 
 }
 
 impl Script {
-    pub fn new() -> Self {
+    pub(super) fn new() -> Self {
         Self::start(ReplicaSet::default())
     }
 
     /// A script of a cluster with this configuration.
-    pub fn with_config(config: &Config) -> Self {
+    pub(super) fn with_config(config: &Config) -> Self {
         let mut script = Self::new();
         script.begin(config);
         script
     }
 
     /// The same for a system with this profile.
-    pub fn with_profile(profile: &Profile, config: &Config) -> Self {
+    pub(super) fn with_profile(profile: &Profile, config: &Config) -> Self {
         let mut script = Script { checkers: Checkers::default().of(profile, false), ..Self::new() };
         script.begin(config);
         script
     }
 
     /// A replica sends a message, which arrives at once.
-    pub fn message(&mut self, from: u8, to: u8, kind: MessageKind) {
+    pub(super) fn message(&mut self, from: u8, to: u8, kind: MessageKind) {
         let (from, to, number) = (ReplicaId(from), ReplicaId(to), self.sent);
         (self.sent, self.event) = (number + 1, self.event + 2);
         let moment = (self.waited + self.event * 1000, self.event);
@@ -74,7 +74,7 @@ impl Script {
     }
 
     /// A replica begins a sync, and gets its number.
-    pub fn sync_begins(&mut self, replica: u8) -> IoId {
+    pub(super) fn sync_begins(&mut self, replica: u8) -> IoId {
         self.event += 1;
         let io = IoId(self.event as u32);
         self.checkers.syncs.sync_begins(ReplicaId(replica), io, self.event);
@@ -82,24 +82,24 @@ impl Script {
     }
 
     /// A sync ends, in an event of its own.
-    pub fn sync_ends(&mut self, replica: u8, io: IoId, has_succeeded: bool) {
+    pub(super) fn sync_ends(&mut self, replica: u8, io: IoId, has_succeeded: bool) {
         self.event += 1;
         self.checkers.syncs.io_ends(ReplicaId(replica), io, has_succeeded, self.event);
     }
 
     /// A replica makes all of its changes durable.
-    pub fn sync(&mut self, replica: u8) {
+    pub(super) fn sync(&mut self, replica: u8) {
         let io = self.sync_begins(replica);
         self.sync_ends(replica, io, true);
     }
 
     /// A replica sends a reply.
-    pub fn reply(&mut self, replica: u8, reply: &Reply) -> Option<Box<Violation>> {
+    pub(super) fn reply(&mut self, replica: u8, reply: &Reply) -> Option<Box<Violation>> {
         self.event += 1;
         self.checkers.replied(ReplicaId(replica), reply, (self.event * 1000, self.event), &self.cluster_view)
     }
 
-    pub fn with_liar(liar: u8) -> Self {
+    pub(super) fn with_liar(liar: u8) -> Self {
         let mut liars = ReplicaSet::default();
         liars.insert(ReplicaId(liar));
         Self::start(liars)
@@ -118,7 +118,7 @@ impl Script {
         script
     }
 
-    pub fn reset(&mut self) {
+    pub(super) fn reset(&mut self) {
         self.begin(&Self::config());
     }
 
@@ -129,7 +129,7 @@ impl Script {
     }
 
     /// The default configuration, with scrubbing and abdication of primaries.
-    pub fn config() -> Config {
+    pub(super) fn config() -> Config {
         let mut config = Config::default();
         config.cluster.scrub_iops = SCRUB_IOPS;
         config.cluster.abdicate_timeout = 5 * config.cluster.heartbeat;
@@ -137,21 +137,21 @@ impl Script {
     }
 
     /// Lets time pass.
-    pub fn wait(&mut self, span: Time) {
+    pub(super) fn wait(&mut self, span: Time) {
         self.waited += span;
     }
 
     /// The replica reports an observation. Returns the violation, if there is one.
-    pub fn say(&mut self, replica: u8, what: Observation) -> Option<Box<Violation>> {
+    pub(super) fn say(&mut self, replica: u8, what: Observation) -> Option<Box<Violation>> {
         self.see(Who::Replica(ReplicaId(replica)), what)
     }
 
-    pub fn see(&mut self, who: Who, what: Observation) -> Option<Box<Violation>> {
+    pub(super) fn see(&mut self, who: Who, what: Observation) -> Option<Box<Violation>> {
         self.see_at((self.event + 1) * 1000, who, what)
     }
 
     /// The same, in the same event as the previous observation.
-    pub fn same_event(&mut self, replica: u8, what: Observation) -> Option<Box<Violation>> {
+    pub(super) fn same_event(&mut self, replica: u8, what: Observation) -> Option<Box<Violation>> {
         self.event -= 1;
         self.see(Who::Replica(ReplicaId(replica)), what)
     }
@@ -165,13 +165,13 @@ impl Script {
     }
 
     /// The replica reports an observation that breaks no rule.
-    pub fn ok(&mut self, replica: u8, what: Observation) {
+    pub(super) fn ok(&mut self, replica: u8, what: Observation) {
         let violation = self.see(Who::Replica(ReplicaId(replica)), what);
         assert_eq!(violation, None, "{what:?} of replica {replica} is in order");
     }
 
     /// The replica reports an observation that breaks this rule of this invariant.
-    pub fn caught(&mut self, replica: u8, what: Observation, name: &str, rule: &str) {
+    pub(super) fn caught(&mut self, replica: u8, what: Observation, name: &str, rule: &str) {
         let violation = self.see(Who::Replica(ReplicaId(replica)), what).expect("the rule is broken");
         assert_eq!((violation.invariant, violation.rule), (name, rule), "{violation:?}");
         assert!(violation.replicas.has(ReplicaId(replica)));
@@ -179,84 +179,84 @@ impl Script {
     }
 
     /// The replica reports an observation that breaks no rule, at this time.
-    pub fn ok_at(&mut self, at: Time, replica: u8, what: Observation) {
+    pub(super) fn ok_at(&mut self, at: Time, replica: u8, what: Observation) {
         assert_eq!(self.see_at(at, Who::Replica(ReplicaId(replica)), what), None, "{what:?} at {at} is in order");
     }
 
     /// The replica reports an observation that breaks this rule of this invariant, at this time.
-    pub fn caught_at(&mut self, at: Time, replica: u8, what: Observation, name: &str, rule: &str) {
+    pub(super) fn caught_at(&mut self, at: Time, replica: u8, what: Observation, name: &str, rule: &str) {
         let violation = self.see_at(at, Who::Replica(ReplicaId(replica)), what).expect("the rule is broken");
         assert_eq!((violation.invariant, violation.rule), (name, rule), "{violation:?}");
     }
 
     /// The replica's scrubber reads these records of the zone and finds no damage.
-    pub fn scrub(&mut self, replica: u8, zone: u8, records: std::ops::Range<u32>, clock: Time) {
+    pub(super) fn scrub(&mut self, replica: u8, zone: u8, records: std::ops::Range<u32>, clock: Time) {
         let count = records.end - records.start;
         self.ok(replica, Observation::ScrubRead { zone, record: records.start, records: count, clock });
         self.ok(replica, Observation::ScrubReadDone { judged: true });
     }
 
     /// Client 0 sends a request.
-    pub fn invoke(&mut self, number: u32, operation: Operation) {
+    pub(super) fn invoke(&mut self, number: u32, operation: Operation) {
         let what = Observation::Invoked { client: ClientId(0), session: 1, number, operation };
         assert_eq!(self.see(Who::Client(ClientId(0)), what), None);
     }
 
-    pub fn answer(&mut self, number: u32, answer: Answer) -> Option<Box<Violation>> {
+    pub(super) fn answer(&mut self, number: u32, answer: Answer) -> Option<Box<Violation>> {
         let what = Observation::Answered { client: ClientId(0), session: 1, number, answer };
         self.see(Who::Client(ClientId(0)), what)
     }
 
     /// Client 0 accepts a reply that breaks this rule of this invariant.
-    pub fn answer_caught(&mut self, number: u32, answer: Answer, name: &str, rule: &str) {
+    pub(super) fn answer_caught(&mut self, number: u32, answer: Answer, name: &str, rule: &str) {
         let violation = self.answer(number, answer).expect("the rule is broken");
         assert_eq!((violation.invariant, violation.rule), (name, rule), "{violation:?}");
     }
 
     /// Request `number` of client 0 executed at `op`.
-    pub fn executed(op: u64, number: u32, operation: Operation, answer: Answer) -> Observation {
+    pub(super) fn executed(op: u64, number: u32, operation: Operation, answer: Answer) -> Observation {
         Observation::Executed { op, client: ClientId(0), session: 1, number, operation: Some(operation), answer }
     }
 
     /// The usual entry at `op`, prepared in `view`.
-    pub fn appended(op: u64, view: u64) -> Observation {
+    pub(super) fn appended(op: u64, view: u64) -> Observation {
         Observation::Appended { op, view, entry: entry(op), parent: entry(op - 1) }
     }
 
     /// The replica appends the usual entries `ops`, all prepared in view 0.
-    pub fn append(&mut self, replica: u8, ops: std::ops::RangeInclusive<u64>) {
+    pub(super) fn append(&mut self, replica: u8, ops: std::ops::RangeInclusive<u64>) {
         for op in ops {
             self.ok(replica, Self::appended(op, 0));
         }
     }
 
     /// The replica commits the usual entries `ops`.
-    pub fn commit(&mut self, replica: u8, ops: std::ops::RangeInclusive<u64>) {
+    pub(super) fn commit(&mut self, replica: u8, ops: std::ops::RangeInclusive<u64>) {
         for op in ops {
             self.ok(replica, Observation::Committed { op, entry: entry(op) });
         }
     }
 
     /// The replicas append and commit the usual entries `ops`.
-    pub fn committed(&mut self, replicas: &[u8], ops: std::ops::RangeInclusive<u64>) {
+    pub(super) fn committed(&mut self, replicas: &[u8], ops: std::ops::RangeInclusive<u64>) {
         for replica in replicas {
             self.append(*replica, ops.clone());
             self.commit(*replica, ops.clone());
         }
     }
 
-    pub fn finish(&mut self) -> Option<Box<Violation>> {
+    pub(super) fn finish(&mut self) -> Option<Box<Violation>> {
         self.checkers.finish(self.event * 1000, self.event, &self.cluster_view)
     }
 
     /// Two writes and a read succeed; then replica 0 fails, replica 1 becomes the primary, and replica 0 recovers.
-    pub fn clean_run() -> Self {
+    pub(super) fn clean_run() -> Self {
         let mut script = Self::new();
         script.replay_clean_run();
         script
     }
 
-    pub fn replay_clean_run(&mut self) {
+    pub(super) fn replay_clean_run(&mut self) {
         use Observation as O;
         for replica in 0..3 {
             self.ok(replica, O::ClockSet { error: 0, rate: 1_000_000 });

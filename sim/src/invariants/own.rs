@@ -110,7 +110,7 @@ pub(super) struct OwnInvariants {
 }
 
 impl OwnInvariants {
-    pub fn new(list: &[OwnInvariant]) -> Self {
+    pub(super) fn new(list: &[OwnInvariant]) -> Self {
         let own = |own: &OwnInvariant| Own {
             name: own.name,
             is_promised: false,
@@ -124,7 +124,7 @@ impl OwnInvariants {
     }
 
     /// Begins a new run.
-    pub fn reset(&mut self, config: &Config, liars: ReplicaSet) {
+    pub(super) fn reset(&mut self, config: &Config, liars: ReplicaSet) {
         for own in &mut self.all {
             own.is_promised = own.judge.begin(config, liars);
             own.interested = if own.is_promised { own.interests } else { 0 };
@@ -134,7 +134,7 @@ impl OwnInvariants {
     }
 
     /// Checks the end of the run.
-    pub fn finish(&mut self, end: &Finish<'_>) -> Vec<(&'static str, Verdict)> {
+    pub(super) fn finish(&mut self, end: &Finish<'_>) -> Vec<(&'static str, Verdict)> {
         let finish = |own: &mut Own| {
             // The end is all that an invariant without interests ever sees.
             own.was_called |= own.interests == 0;
@@ -143,29 +143,29 @@ impl OwnInvariants {
         self.all.iter_mut().filter(|own| own.is_promised).map(finish).collect()
     }
 
-    pub fn witness(&self, invariant: &str) -> Option<Witness> {
+    pub(super) fn witness(&self, invariant: &str) -> Option<Witness> {
         self.all.iter().find(|own| own.name == invariant)?.judge.facts()
     }
 
     /// Those of the first 64 that have seen data in this run, as bits.
-    pub fn with_data(&self) -> u64 {
+    pub(super) fn with_data(&self) -> u64 {
         (0..64).zip(&self.all).map(|(place, own)| u64::from(own.was_called && own.judge.saw_data()) << place).sum()
     }
 
     /// Whether one of them checks observations of this kind.
     #[inline]
-    pub fn care(&self, what: &Observation) -> bool {
+    pub(super) fn care(&self, what: &Observation) -> bool {
         what.is_one_of(self.interested)
     }
 
     /// Checks an observation of a liar, by those that judge liars.
-    pub fn judge_liar(&mut self, context: &Context<'_>) -> impl Iterator<Item = Box<Violation>> {
+    pub(super) fn judge_liar(&mut self, context: &Context<'_>) -> impl Iterator<Item = Box<Violation>> {
         let interested = self.all.iter_mut().filter(|own| own.of_liars && context.seen.what.is_one_of(own.interested));
         interested.filter_map(|own| own.check(context))
     }
 
     /// Checks an observation. Returns the violations in the order of the list.
-    pub fn judge(&mut self, context: &Context<'_>) -> impl Iterator<Item = Box<Violation>> {
+    pub(super) fn judge(&mut self, context: &Context<'_>) -> impl Iterator<Item = Box<Violation>> {
         let interested = self.all.iter_mut().filter(|own| context.seen.what.is_one_of(own.interested));
         interested.filter_map(|own| own.check(context))
     }

@@ -12,13 +12,13 @@ pub(super) struct WrongSteps(Vec<(&'static WrongStep, ReplicaId)>);
 
 impl WrongSteps {
     /// Begins a new run. A panic may have left marks of the last run behind.
-    pub fn reset(&mut self) {
+    pub(super) fn reset(&mut self) {
         take_marks();
         self.0.clear();
     }
 
     /// Takes in what replicas have marked since the last call.
-    pub fn update(&mut self) {
+    pub(super) fn update(&mut self) {
         for (step, replica, has_effect) in take_marks() {
             self.0.retain(|(other, id)| !std::ptr::eq(*other, step) || id.0 != replica);
             self.0.extend(has_effect.then_some((step, ReplicaId(replica))));
@@ -26,7 +26,7 @@ impl WrongSteps {
     }
 
     /// The diagnosis of the latest step that explains the violation.
-    pub fn diagnose(&self, violation: &Violation, cluster_view: &ClusterView) -> Option<&'static str> {
+    pub(super) fn diagnose(&self, violation: &Violation, cluster_view: &ClusterView) -> Option<&'static str> {
         let name = format!("{}: {}", violation.invariant, violation.rule);
         let found = self.0.iter().rev().find(|(step, id)| {
             let reaches = step.spreads || violation.replicas.is_empty() || violation.replicas.has(*id);

@@ -97,7 +97,7 @@ pub struct FactsAt {
 pub(crate) struct RoundSteps(u32);
 
 impl RoundSteps {
-    pub fn has(self, step: RoundStep) -> bool {
+    pub(crate) fn has(self, step: RoundStep) -> bool {
         self.0 >> step as u32 & 1 == 1
     }
 
@@ -106,7 +106,7 @@ impl RoundSteps {
     }
 
     /// Its kinds, the rarest last.
-    pub fn iter(self) -> impl Iterator<Item = RoundStep> {
+    pub(crate) fn iter(self) -> impl Iterator<Item = RoundStep> {
         each_fact(self.0.into()).map(|place| RoundStep::ALL[place])
     }
 }
@@ -128,7 +128,7 @@ pub(crate) struct SiteKinds {
 
 impl SiteKinds {
     #[inline]
-    pub fn observe(&mut self, seen: &Seen) {
+    pub(crate) fn observe(&mut self, seen: &Seen) {
         // The world reports these, and of any replica.
         if seen.what.is_one_of(kinds::DROPPED | kinds::CONDITIONS) {
             return;
@@ -146,12 +146,12 @@ impl SiteKinds {
     }
 
     /// The last of the kinds of messages that it sent.
-    pub fn last_sent(&self) -> Option<MessageKind> {
+    pub(crate) fn last_sent(&self) -> Option<MessageKind> {
         self.sent.checked_ilog2().map(|place| MessageKind::ALL[place as usize])
     }
 
     /// The kinds of steps that the event counts as.
-    pub fn steps(&self) -> RoundSteps {
+    pub(crate) fn steps(&self) -> RoundSteps {
         let mut steps = RoundSteps::default();
         steps.add_if(RoundStep::StateArrived, self.received == Some(MessageKind::State));
         for (step, kinds) in RARE {
@@ -199,12 +199,12 @@ impl Stated {
 
 impl FactFinder {
     /// A replica crashes. `unsynced` has a bit for each zone of its disk with unsynced writes.
-    pub fn crashes(&mut self, id: ReplicaId, unsynced: u8) {
+    pub(crate) fn crashes(&mut self, id: ReplicaId, unsynced: u8) {
         self.recent[id.index()].has_lost_writes |= unsynced != 0;
     }
 
     /// The facts after a step of this replica.
-    pub fn after(
+    pub(crate) fn after(
         &mut self,
         id: ReplicaId,
         (site_kinds, steps): (&SiteKinds, RoundSteps),

@@ -15,12 +15,12 @@ pub(crate) struct PlanClock {
 
 impl PlanClock {
     /// The plan's time at this time of the world.
-    pub fn at(self, now: Time) -> Time {
+    pub(crate) fn at(self, now: Time) -> Time {
         now.saturating_add_signed(-self.shift).max(self.floor)
     }
 
     /// The world's time at this time of the plan.
-    pub fn due(self, at: Time) -> Time {
+    pub(crate) fn due(self, at: Time) -> Time {
         at.saturating_add_signed(self.shift)
     }
 }

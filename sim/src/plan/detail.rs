@@ -115,7 +115,7 @@ macro_rules! details {
         pub(super) mod decode {
             use super::*;
 
-            $(pub fn $name($from: &Record) -> $type {
+            $(pub(crate) fn $name($from: &Record) -> $type {
                 $decode
             })*
         }

@@ -24,16 +24,16 @@ pub fn slot(byte: u8, length: usize, frozen: usize) -> usize {
 
 /// The number of entries of each table when the meaning of all bytes was fixed. Never change these numbers.
 pub(super) mod frozen {
-    pub const KINDS: usize = 32;
+    pub(crate) const KINDS: usize = 32;
     /// The kinds of actions whose records have no mark.
-    pub const UNMARKED: usize = 40;
+    pub(crate) const UNMARKED: usize = 40;
     /// The kinds before the named actions.
-    pub const UNNAMED: usize = 50;
-    pub const WATCHES: usize = 36;
-    pub const LIE_KINDS: usize = 12;
-    pub const FIELDS: usize = 22;
-    pub const HOWS: usize = 11;
-    pub const WAYS: usize = 13;
+    pub(crate) const UNNAMED: usize = 50;
+    pub(crate) const WATCHES: usize = 36;
+    pub(crate) const LIE_KINDS: usize = 12;
+    pub(crate) const FIELDS: usize = 22;
+    pub(crate) const HOWS: usize = 11;
+    pub(crate) const WAYS: usize = 13;
 }
 
 pub(super) fn pick<T: Copy>(table: &[T], frozen: usize, byte: u8) -> T {

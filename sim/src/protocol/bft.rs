@@ -127,21 +127,21 @@ pub(crate) struct Validators {
 
 impl Validators {
     /// So many of equal weight.
-    pub fn equal(replicas: u8) -> Self {
+    pub(crate) fn equal(replicas: u8) -> Self {
         Validators { changes: vec![(0, Weights::new([1; REPLICAS_MAX]).within(replicas))] }
     }
 
-    pub fn change(&mut self, height: u64, weights: Weights) {
+    pub(crate) fn change(&mut self, height: u64, weights: Weights) {
         self.changes.retain(|(from, _)| (*from).max(1) < height);
         self.changes.push((height, weights));
     }
 
-    pub fn at(&self, height: u64) -> Weights {
+    pub(crate) fn at(&self, height: u64) -> Weights {
         self.changes.iter().rfind(|(from, _)| *from <= height).map_or(Weights(0), |(_, weights)| *weights)
     }
 
     /// Whether these weigh less than a third at each height.
-    pub fn bear(&self, liars: ReplicaSet) -> bool {
+    pub(crate) fn bear(&self, liars: ReplicaSet) -> bool {
         self.changes.iter().all(|(_, weights)| weights.bears(liars))
     }
 }

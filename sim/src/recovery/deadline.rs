@@ -67,19 +67,19 @@ pub(crate) struct Deadline {
 }
 
 impl Deadline {
-    pub fn new(from: Time, base: Time) -> Self {
+    pub(crate) fn new(from: Time, base: Time) -> Self {
         Deadline { from, base, extensions: Vec::new() }
     }
 
-    pub fn end(&self) -> Time {
+    pub(crate) fn end(&self) -> Time {
         self.extensions.iter().fold(self.from.saturating_add(self.base), |end, (_, span)| end.saturating_add(*span))
     }
 
-    pub fn has(&self, reason: Reason) -> bool {
+    pub(crate) fn has(&self, reason: Reason) -> bool {
         self.extensions.iter().any(|(own, _)| *own == reason)
     }
 
-    pub fn extend(&mut self, reason: Reason, span: Time) {
+    pub(crate) fn extend(&mut self, reason: Reason, span: Time) {
         match self.extensions.iter_mut().find(|(own, _)| *own == reason) {
             Some((_, earlier)) => *earlier += span,
             None if span > 0 => self.extensions.push((reason, span)),
@@ -88,7 +88,7 @@ impl Deadline {
     }
 
     /// `source` names the base. The clocks of the reader run `speed` times as fast as the world's time.
-    pub fn in_words(&self, source: &str, speed: Time) -> String {
+    pub(crate) fn in_words(&self, source: &str, speed: Time) -> String {
         let span = |span: Time| time(span.saturating_mul(speed));
         let base = format!("{} of {source}", span(self.base));
         if self.extensions.is_empty() {

@@ -31,12 +31,12 @@ pub(crate) struct Open {
 }
 
 impl Open {
-    pub fn add(&mut self, missing: Option<Missing>) {
+    pub(crate) fn add(&mut self, missing: Option<Missing>) {
         self.lacks_member |= missing == Some(Missing::Member);
         self.of_clients = self.of_clients.max(missing.filter(|it| *it != Missing::Member));
     }
 
-    pub fn is_empty(self) -> bool {
+    pub(crate) fn is_empty(self) -> bool {
         self == Open::default()
     }
 
@@ -78,49 +78,49 @@ pub(crate) struct Phases {
 }
 
 impl Phases {
-    pub fn phase(&self) -> RunPhase {
+    pub(crate) fn phase(&self) -> RunPhase {
         self.phase
     }
 
-    pub fn since(&self) -> Time {
+    pub(crate) fn since(&self) -> Time {
         self.since
     }
 
     /// When the faults ended, or the replicas returned that had stayed away.
-    pub fn healed_at(&self) -> Time {
+    pub(crate) fn healed_at(&self) -> Time {
         self.healed_at
     }
 
-    pub fn overdue_since(&self) -> Option<Time> {
+    pub(crate) fn overdue_since(&self) -> Option<Time> {
         self.overdue_since
     }
 
-    pub fn is_stated(&self) -> bool {
+    pub(crate) fn is_stated(&self) -> bool {
         self.limits.is_stated
     }
 
-    pub fn deadline(&self) -> Option<&Deadline> {
+    pub(crate) fn deadline(&self) -> Option<&Deadline> {
         self.deadline.as_ref()
     }
 
     /// A fault has made the recovery harder.
-    pub fn allow(&mut self, reason: Reason, span: Time) {
+    pub(crate) fn allow(&mut self, reason: Reason, span: Time) {
         assert_eq!(self.phase, RunPhase::Faults, "all phases have the same allowances");
         self.allowances.push((reason, span));
     }
 
-    pub fn allowed(&self) -> Time {
+    pub(crate) fn allowed(&self) -> Time {
         self.allowances.iter().map(|(_, span)| span).sum()
     }
 
     /// The faults end.
-    pub fn set_limits(&mut self, limits: Limits) {
+    pub(crate) fn set_limits(&mut self, limits: Limits) {
         assert_eq!(self.phase, RunPhase::Faults, "all phases have the same limits");
         self.limits = limits;
     }
 
     /// Begins the next phase. It keeps the deadline of the last one until [`Phases::set_deadline`].
-    pub fn enter(&mut self, next: RunPhase, now: Time) {
+    pub(crate) fn enter(&mut self, next: RunPhase, now: Time) {
         assert!(self.phase.may_precede(next), "{next:?} does not follow {:?}", self.phase);
         if self.phase == RunPhase::Faults || self.phase.is_failover() {
             self.healed_at = now;
@@ -129,7 +129,7 @@ impl Phases {
     }
 
     /// The usual time of a phase, beginning at `from`.
-    pub fn usual_deadline(&self, from: Time) -> Deadline {
+    pub(crate) fn usual_deadline(&self, from: Time) -> Deadline {
         let mut deadline = Deadline::new(from, self.limits.base);
         self.allowances.iter().for_each(|(reason, span)| deadline.extend(*reason, *span));
         deadline.extend(Reason::Confirmation, self.limits.confirmation);
@@ -137,33 +137,33 @@ impl Phases {
     }
 
     /// Replaces the deadline, and returns its end.
-    pub fn set_deadline(&mut self, deadline: Deadline) -> Time {
+    pub(crate) fn set_deadline(&mut self, deadline: Deadline) -> Time {
         assert_ne!(self.phase, RunPhase::Faults, "the plan ends the faults");
         (self.overdue_since, self.is_judged, self.closed_at) = (None, false, None);
         self.deadline.insert(deadline).end()
     }
 
     /// The run has nothing more to show, so its time is over now.
-    pub fn close(&mut self, now: Time) {
+    pub(crate) fn close(&mut self, now: Time) {
         self.closed_at = Some(now);
     }
 
     /// The end of the present phase's time.
-    pub fn end(&self) -> Option<Time> {
+    pub(crate) fn end(&self) -> Option<Time> {
         self.closed_at.or_else(|| self.deadline.as_ref().map(Deadline::end))
     }
 
-    pub fn is_due(&self, now: Time) -> bool {
+    pub(crate) fn is_due(&self, now: Time) -> bool {
         self.end().is_some_and(|end| now >= end)
     }
 
     /// How much of its own time the system has left.
-    pub fn time_left(&self, now: Time) -> Time {
+    pub(crate) fn time_left(&self, now: Time) -> Time {
         self.end().filter(|_| self.overdue_since.is_none()).map_or(0, |end| end.saturating_sub(now))
     }
 
     /// Moves the end to a later time. Unlike other extensions, this one may be repeated.
-    pub fn await_backlog(&mut self, until: Time) {
+    pub(crate) fn await_backlog(&mut self, until: Time) {
         if self.closed_at.is_some() {
             self.closed_at = Some(until);
         } else if let Some(deadline) = &mut self.deadline {
@@ -172,7 +172,7 @@ impl Phases {
     }
 
     /// The time is over, and something is still open. Grants the next of the `wanted` extensions; `None` is a stall.
-    pub fn extend(&mut self, now: Time, open: Open, wanted: &[(Reason, Time)]) -> Option<Extension> {
+    pub(crate) fn extend(&mut self, now: Time, open: Open, wanted: &[(Reason, Time)]) -> Option<Extension> {
         assert!(self.is_due(now), "only a phase without time gets more");
         let is_hopeless = open.is_empty() || open.of_clients == Some(Missing::LastAttempt) || self.closed_at.is_some();
         let deadline = self.deadline.as_mut().filter(|_| !is_hopeless)?;

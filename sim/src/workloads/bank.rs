@@ -87,12 +87,12 @@ pub(crate) struct Bank {
 }
 
 impl Bank {
-    pub fn new(allows_overdrafts: bool) -> Self {
+    pub(super) fn new(allows_overdrafts: bool) -> Self {
         Bank { allows_overdrafts, opening: Opening::Balances(State::default().0) }
     }
 
     /// The same for a file, whose accounts are those of another test.
-    pub fn of_a_file(&self) -> Self {
+    pub(super) fn of_a_file(&self) -> Self {
         Bank { opening: Opening::Unknown, ..*self }
     }
 

@@ -110,7 +110,7 @@ pub(crate) struct Lock {
 }
 
 impl Lock {
-    pub fn new(has_fencing: bool) -> Self {
+    pub(super) fn new(has_fencing: bool) -> Self {
         Lock { has_fencing, clients: BTreeMap::new(), asked: BTreeMap::new(), has_tokens: None }
     }
 

@@ -90,7 +90,7 @@ pub(crate) struct Queue {
 }
 
 impl Queue {
-    pub fn new(delivery: Delivery) -> Self {
+    pub(super) fn new(delivery: Delivery) -> Self {
         Queue { delivery, enqueues: 0, deliveries: 0, key: None }
     }
 

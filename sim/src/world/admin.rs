@@ -8,7 +8,7 @@ use crate::base::ids::{ReplicaId, ReplicaSet};
 use crate::protocol::observation::{Observation, Who};
 use crate::world::core::Core;
 use crate::world::event::Event;
-use crate::world::system::{AdminCommand, System};
+use crate::world::system::AdminCommand;
 
 impl Core {
     /// The administrator starts to ask for `members`.

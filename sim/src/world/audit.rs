@@ -9,7 +9,6 @@ use crate::protocol::observation::Status;
 use crate::world::World;
 use crate::world::core::Core;
 use crate::world::erased::Message;
-use crate::world::system::System;
 
 impl World {
     /// Delivers a message that the replica may have to refuse, since its size is near the limit or beyond it, or its signature

@@ -34,7 +34,6 @@ use crate::world::deployment::Deployment;
 use crate::world::erased::{Durable, Replica};
 use crate::world::event::Event;
 use crate::world::inject::replays;
-use crate::world::system::System;
 use crate::world::twins::Twin;
 
 /// What a replica and the invariants keep of an entry besides its payload, roughly, in bytes.

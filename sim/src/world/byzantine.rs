@@ -11,7 +11,6 @@ use crate::protocol::observation::{MessageKind, Observation, SkipReason, Who};
 use crate::protocol::profile::Feature;
 use crate::world::core::Core;
 use crate::world::erased::Message;
-use crate::world::system::System;
 
 /// What derived lies have done to a message.
 #[derive(Default)]

@@ -6,7 +6,6 @@ use crate::base::ids::ReplicaId;
 use crate::invariants::process::property;
 use crate::protocol::observation::Who;
 use crate::world::core::Core;
-use crate::world::system::System;
 
 impl Core {
     /// Counts what a replica did in this event, when it has handled it or before it crashes.

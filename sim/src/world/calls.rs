@@ -21,7 +21,6 @@ use crate::protocol::observation::{Observation, Who};
 use crate::world::core::Core;
 use crate::world::deployment::Deployment;
 use crate::world::event::{Event, Response, Said};
-use crate::world::system::System;
 
 /// A client has learned that its call had no effect.
 pub static FAILED: CustomKind<1> = CustomKind::new("call failed", ["call"]);

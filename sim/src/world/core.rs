@@ -60,7 +60,7 @@ use crate::world::erased::{Message, SystemTable};
 use crate::world::event::{Event, Midway, Split, TWIN};
 use crate::world::recovery_state::Recovery;
 use crate::world::round_state::Rounds;
-use crate::world::system::{BugSet, System};
+use crate::world::system::BugSet;
 
 /// A time after the end of every run.
 const NEVER: Time = Time::MAX;

@@ -10,7 +10,6 @@ use crate::observers::coverage::Signal;
 use crate::observers::cut_off::{CutOff, CutOffKind};
 use crate::plan::ActionKind;
 use crate::protocol::observation::{Observation, SkipReason, Who};
-use crate::protocol::profile::Feature;
 use crate::world::World;
 use crate::world::core::Core;
 use crate::world::deployment::{Deployment, Visit, WAKE};

@@ -116,7 +116,7 @@ pub(crate) trait Content: Any {
     fn size(&self) -> u64;
     fn describe(&self) -> Option<String>;
     fn encode(&self, into: &mut Vec<u8>);
-    fn tamper(&self, lie: &Lie, liar: &mut Liar) -> Option<(Message, LieClass)>;
+    fn tamper(&self, lie: Lie, liar: &mut Liar) -> Option<(Message, LieClass)>;
     fn agree(&self, said: &Message, liar: &Liar) -> Option<Message>;
 }
 
@@ -166,8 +166,8 @@ impl<S: System> Content for ContentOf<S> {
     fn encode(&self, into: &mut Vec<u8>) {
         S::encode(&self.0, into);
     }
-    fn tamper(&self, lie: &Lie, liar: &mut Liar) -> Option<(Message, LieClass)> {
-        S::tamper(&self.0, lie, liar).map(|(changed, class)| (Message::of::<S>(changed), class))
+    fn tamper(&self, lie: Lie, liar: &mut Liar) -> Option<(Message, LieClass)> {
+        S::tamper(&self.0, &lie, liar).map(|(changed, class)| (Message::of::<S>(changed), class))
     }
     fn agree(&self, said: &Message, liar: &Liar) -> Option<Message> {
         S::agree(&self.0, said.get::<S>(), liar).map(Message::of::<S>)

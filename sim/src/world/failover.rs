@@ -11,7 +11,6 @@ use crate::plan::{ActionKind, Target};
 use crate::protocol::custom::CustomKind;
 use crate::protocol::observation::{Observation, Seen, Who};
 use crate::protocol::profile::Feature;
-use crate::recovery::deadline::Deadline;
 use crate::recovery::phase::RunPhase;
 use crate::recovery::service::{Missing, Moment};
 use crate::world::World;

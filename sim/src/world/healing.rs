@@ -4,7 +4,6 @@ use crate::protocol::observation::{Observation, Who};
 use crate::recovery::phase::RunPhase;
 use crate::world::World;
 use crate::world::event::Event;
-use crate::world::system::System;
 
 impl World {
     /// The faults end. The heal phase begins, or first the failover phase.

@@ -25,7 +25,7 @@ use crate::world::core::{ALL_EFFECTS, Core, Mishap};
 use crate::world::deployment::Deployment;
 use crate::world::event::{Event, Midway};
 use crate::world::rounds::has_rounds;
-use crate::world::system::{AdminCommand, System};
+use crate::world::system::AdminCommand;
 
 /// The shortest time from the last reply or action to the heal phase.
 const GRACE: Time = 100 * MILLISECOND;

@@ -86,7 +86,7 @@ use crate::world::deployment::{Deployment, Visit};
 use crate::world::erased::{Durable, Replica, SystemTable};
 use crate::world::event::Event;
 use crate::world::inject::Effect;
-use crate::world::system::{Bug, ClusterSpec, Env, System};
+use crate::world::system::{Bug, ClusterSpec, System};
 use crate::world::twins::Twin;
 
 /// The interval of the checks for convergence in the heal phase.

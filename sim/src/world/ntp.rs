@@ -18,7 +18,6 @@ use crate::config::spec::clock_quorum;
 use crate::protocol::observation::{Observation, Who};
 use crate::world::core::Core;
 use crate::world::event::Event;
-use crate::world::system::System;
 
 impl Core {
     /// Reports the clocks at the start of the run, and schedules the time service.

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::*;
+use crate::Env;
 use crate::RunOptions;
 use crate::base::ids::ClientId;
 use crate::base::time::SECOND;

@@ -5,11 +5,9 @@
 use crate::devices::workload_clients::{ProofStep, Proving, Unproven};
 use crate::history::Verdict;
 use crate::invariants::{guarantees, liveness};
-use crate::recovery::deadline::{Deadline, Reason};
 use crate::recovery::phase::RunPhase;
 use crate::world::core::Core;
 use crate::world::event::Event;
-use crate::world::system::System;
 
 impl Core {
     /// The proof, once it has begun.

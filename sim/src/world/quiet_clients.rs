@@ -3,7 +3,6 @@
 use crate::base::ids::{ClientId, ReplicaId};
 use crate::plan::ActionKind;
 use crate::world::core::Core;
-use crate::world::system::System;
 
 impl Core {
     /// Whether no client sends a new request now.

@@ -1,20 +1,16 @@
 //! Runs the phases after the faults: asks the [services](crate::recovery::service) what is missing, and carries out what
 //! the [phases](crate::recovery::phases) decides. No other file reports that a deadline has passed.
 
-use std::rc::Rc;
-
 use crate::base::ids::{ClientId, ReplicaId, ReplicaSet};
 use crate::base::time::{SECOND, Time};
 use crate::invariants::bft::PROGRESS;
 use crate::invariants::{Violation, liveness};
 use crate::observers::cut_off::{CutOff, CutOffKind};
 use crate::observers::timing::Timing;
-use crate::protocol::profile::Feature;
-use crate::recovery::deadline::{Deadline, Reason};
+use crate::recovery::deadline::Reason;
 use crate::recovery::phase::RunPhase;
 use crate::recovery::phases::{Extension, Lateness, Limits, Open};
 use crate::recovery::service::{Missing, Moment, Service, Shortfall};
-use crate::world::World;
 use crate::world::core::Core;
 use crate::world::deployment::Deployment;
 use crate::world::event::Event;

@@ -18,7 +18,6 @@ use crate::protocol::observation::{MessageKind, Observation, Who};
 use crate::protocol::profile::Feature;
 use crate::world::core::Core;
 use crate::world::event::{Event, Said};
-use crate::world::system::System;
 
 impl Core {
     /// The `WORKLOAD` of a system that reports no commits.

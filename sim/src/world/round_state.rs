@@ -27,7 +27,7 @@ pub(crate) struct Stops {
 impl Stops {
     /// Whether this message does not arrive.
     #[inline]
-    pub fn stop(&self, from: ReplicaId, to: ReplicaId, kind: MessageKind) -> bool {
+    pub(crate) fn stop(&self, from: ReplicaId, to: ReplicaId, kind: MessageKind) -> bool {
         self.side.has(from) != self.side.has(to)
             || self.mute.has(from)
             || self.deaf.has(to)
@@ -57,7 +57,7 @@ pub(crate) struct Current {
 
 impl Current {
     /// The round in which the replicas start.
-    pub const START: Current = Current {
+    pub(crate) const START: Current = Current {
         action: None,
         requests: 0,
         asked: ReplicaId(0),
@@ -98,7 +98,7 @@ pub(crate) struct Rounds {
 
 impl Rounds {
     /// A replica crashes with unsynced writes in these zones. Its disk runs again, so that it can restart.
-    pub fn crashes(&mut self, id: ReplicaId, unsynced: u8) {
+    pub(crate) fn crashes(&mut self, id: ReplicaId, unsynced: u8) {
         self.fact_finder.crashes(id, unsynced);
         self.stops.stalled_disks.0 &= !(1 << id.0);
     }

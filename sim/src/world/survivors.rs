@@ -6,7 +6,6 @@ use crate::config::membership::lacking;
 use crate::protocol::observation::Status;
 use crate::protocol::profile::Feature;
 use crate::world::core::Core;
-use crate::world::system::System;
 
 impl Core {
     /// Whether the others owe their service while these replicas stay away.

@@ -3,6 +3,7 @@
 use std::cell::RefCell;
 
 use super::*;
+use crate::Env;
 use crate::RunOptions;
 use crate::base::ids::TimerId;
 use crate::base::storage::{IoId, Zone};

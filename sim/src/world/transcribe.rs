@@ -11,7 +11,6 @@ use crate::history::{self, End, Footprint, History, Transcript, Turn, Verdict, e
 use crate::invariants::{self, diagnosis, linearizability};
 use crate::protocol::observation::{Observation, Seen};
 use crate::world::core::Core;
-use crate::world::system::System;
 
 impl Core {
     /// `None` for a run that has neither a history nor a witness.

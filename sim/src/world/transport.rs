@@ -17,7 +17,6 @@ use crate::protocol::observation::{DropReason, MessageKind, Observation, Who};
 use crate::world::core::{Core, Mishap};
 use crate::world::erased::Message;
 use crate::world::event::Event;
-use crate::world::system::System;
 
 impl Core {
     /// A replica sends a message. A message to a replica that does not exist is dropped and not observed.
@@ -57,7 +56,7 @@ impl Core {
                 How::Flood
                     if lie.field != Field::Message
                         && let Some(liar) = self.lies.liar(from)
-                        && let Some((changed, class)) = instead.tamper(&lie, liar) =>
+                        && let Some((changed, class)) = instead.tamper(lie, liar) =>
                 {
                     second = Some(changed);
                     class
@@ -82,7 +81,7 @@ impl Core {
                 }
                 _ => {
                     let Some(liar) = self.lies.liar(from) else { continue };
-                    let Some((changed, class)) = instead.tamper(&lie, liar) else { continue };
+                    let Some((changed, class)) = instead.tamper(lie, liar) else { continue };
                     instead = changed;
                     class
                 }

@@ -18,7 +18,6 @@ use crate::world::World;
 use crate::world::core::{Core, Node};
 use crate::world::erased::Replica;
 use crate::world::event::{Event, Split};
-use crate::world::system::System;
 
 /// The second instance of a liar, while it does not run.
 pub(crate) struct Twin {

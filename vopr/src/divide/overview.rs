@@ -2,7 +2,7 @@
 
 use std::fmt::Write;
 
-use crate::suites::rows::{self, Row};
+use crate::suites::rows::{self, SuiteRow};
 use crate::width;
 use engine::base::suite::Suite;
 use engine::base::table::Table;
@@ -13,8 +13,8 @@ use engine::base::{exit, text};
 const NAMES_MAX: usize = 10;
 
 /// `codes` has the name and the exit code of each suite that has had a share. `code` is that of the command.
-pub(super) fn text(suites: &[Suite], codes: &[(&str, u8)], rows: &[Row], code: u8) -> String {
-    let sum = |of: fn(&Row) -> u64| rows.iter().map(of).sum::<u64>();
+pub(super) fn text(suites: &[Suite], codes: &[(&str, u8)], rows: &[SuiteRow], code: u8) -> String {
+    let sum = |of: fn(&SuiteRow) -> u64| rows.iter().map(of).sum::<u64>();
     let (runs, known) = (sum(|row| row.runs), sum(|row| row.known));
     let failed: Vec<_> = codes.iter().filter(|(_, code)| *code != exit::CLEAN).map(|(name, _)| *name).collect();
     let verdict = match &failed[..] {
@@ -36,10 +36,10 @@ pub(super) fn text(suites: &[Suite], codes: &[(&str, u8)], rows: &[Row], code: u
     width::wrapped(&text) + "--verbose shows the whole report of each suite\n"
 }
 
-fn table(codes: &[(&str, u8)], rows: &[Row]) -> Table {
+fn table(codes: &[(&str, u8)], rows: &[SuiteRow]) -> Table {
     let headers = ["suite", "scenarios tested", "hardly tested", "runs", "passed", "known bug", "seed", "verdict"];
     let mut table = Table::new(headers).spare(&["seed"]);
-    let none = Row::default();
+    let none = SuiteRow::default();
     for &(name, code) in codes {
         let row = rows.iter().find(|row| row.suite == name).unwrap_or(&none);
         let verdict = match code {
@@ -55,7 +55,7 @@ fn table(codes: &[(&str, u8)], rows: &[Row]) -> Table {
     table
 }
 
-fn gaps(suites: &[Suite], rows: &[Row]) -> Vec<String> {
+fn gaps(suites: &[Suite], rows: &[SuiteRow]) -> Vec<String> {
     let mut gaps = vec![("in any suite".to_string(), Vec::from_iter(rows::tested_nowhere(rows)))];
     // Suites may share a list of known causes.
     for same in rows.chunk_by(|one, other| one.never_working == other.never_working) {

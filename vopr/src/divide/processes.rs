@@ -11,7 +11,7 @@ use serde_json::Value;
 use super::overview;
 use crate::arguments::signals::{stop_at_interrupt, unfinished};
 use crate::line::Line;
-use crate::suites::rows::{self, Row};
+use crate::suites::rows::{self, SuiteRow};
 use crate::suites::share::{self, Share};
 use crate::width;
 use engine::base::error::Error;
@@ -85,7 +85,7 @@ pub(super) fn run(line: &Line, suites: &[Suite], shares: &mut [Announced]) -> Re
 }
 
 /// What follows the full reports of the suites.
-fn last_line(codes: &[(&str, u8)], rows: &[Row]) -> String {
+fn last_line(codes: &[(&str, u8)], rows: &[SuiteRow]) -> String {
     let codes: Vec<_> = codes.iter().map(|(name, code)| format!("{name} {code}")).collect();
     let untested: usize = rows.iter().map(|row| row.untested.len()).sum();
     let all = untested + rows.iter().map(|row| row.tested.len()).sum::<usize>();

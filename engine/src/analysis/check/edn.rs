@@ -20,7 +20,7 @@ fn is_of_a_word(byte: u8) -> bool {
 
 impl Source<'_> {
     /// Skips white space, commas and comments. Returns the next byte, and leaves it in the stream.
-    pub fn skip_blanks(&mut self) -> Parsed<Option<u8>> {
+    pub(super) fn skip_blanks(&mut self) -> Parsed<Option<u8>> {
         let mut is_comment = false;
         while let Some(byte) = self.peek()? {
             is_comment = byte == b';' || is_comment && !matches!(byte, b'\n' | b'\r');
@@ -33,7 +33,7 @@ impl Source<'_> {
     }
 
     /// The next value.
-    pub fn value(&mut self, depth: usize) -> Parsed<Value> {
+    pub(super) fn value(&mut self, depth: usize) -> Parsed<Value> {
         loop {
             if let Some(value) = self.element(depth)? {
                 return Ok(value);
@@ -42,7 +42,7 @@ impl Source<'_> {
     }
 
     /// The next value, or `None` if `#_` discards it.
-    pub fn element(&mut self, depth: usize) -> Parsed<Option<Value>> {
+    pub(super) fn element(&mut self, depth: usize) -> Parsed<Option<Value>> {
         if depth > DEPTH_MAX {
             return Err(self.mistake(format!("values are nested more than {DEPTH_MAX} deep")));
         }
@@ -81,7 +81,7 @@ impl Source<'_> {
     }
 
     /// The problem of a file that ends too early.
-    pub fn cut_off(&self) -> Problem {
+    pub(super) fn cut_off(&self) -> Problem {
         Problem::Line(self.entry_line, "the entry that begins here does not end".into())
     }
 
@@ -95,7 +95,7 @@ impl Source<'_> {
     }
 
     /// The rest of a map, after its `{`.
-    pub fn map(&mut self, depth: usize) -> Parsed<Value> {
+    pub(super) fn map(&mut self, depth: usize) -> Parsed<Value> {
         let mut map = Map::new();
         while self.skip_blanks()? != Some(b'}') {
             let is_nested = self.peek()? == Some(b'{');

@@ -17,7 +17,7 @@ pub(super) struct Nemesis {
 }
 
 impl Nemesis {
-    pub fn add(&mut self, function: String, value: &Value, point: Point) {
+    pub(super) fn add(&mut self, function: String, value: &Value, point: Point) {
         let words = match value {
             Value::Null => super::quoted(&function),
             Value::String(text) => super::quoted(&format!("{function}: {text}")),
@@ -47,7 +47,7 @@ impl Nemesis {
         self.running = Some((function, began));
     }
 
-    pub fn faults(self) -> Vec<Fault> {
+    pub(super) fn faults(self) -> Vec<Fault> {
         self.faults
     }
 }

@@ -32,7 +32,7 @@ pub(super) struct Source<'a> {
 
 impl<'a> Source<'a> {
     /// Reads UTF-8 with or without a byte order mark, or UTF-16 with one.
-    pub fn new(mut reader: impl Read + 'a) -> Parsed<Self> {
+    pub(super) fn new(mut reader: impl Read + 'a) -> Parsed<Self> {
         let mut head = Vec::new();
         reader.by_ref().take(4).read_to_end(&mut head).map_err(Problem::Io)?;
         let after = |skipped: usize| io::Cursor::new(head[skipped..].to_vec()).chain(reader);
@@ -49,7 +49,7 @@ impl<'a> Source<'a> {
     }
 
     /// Reads a line that is in memory.
-    pub fn of_line(line: &'a [u8]) -> Self {
+    pub(super) fn of_line(line: &'a [u8]) -> Self {
         Source::buffered(Box::new(line), line.len().max(1))
     }
 
@@ -59,17 +59,17 @@ impl<'a> Source<'a> {
     }
 
     /// An entry begins at the next byte.
-    pub fn begin_entry(&mut self) {
+    pub(super) fn begin_entry(&mut self) {
         (self.entry_line, self.entry_end) = (self.line, self.offset + ENTRY_BYTES_MAX);
     }
 
     /// A mistake in the current line.
-    pub fn mistake(&self, what: impl Into<String>) -> Problem {
+    pub(super) fn mistake(&self, what: impl Into<String>) -> Problem {
         Problem::Line(self.line, what.into())
     }
 
     #[inline]
-    pub fn peek(&mut self) -> Parsed<Option<u8>> {
+    pub(super) fn peek(&mut self) -> Parsed<Option<u8>> {
         match self.reader.buffer().first() {
             Some(byte) => Ok(Some(*byte)),
             None => Ok(self.reader.fill_buf().map_err(Problem::Io)?.first().copied()),
@@ -77,7 +77,7 @@ impl<'a> Source<'a> {
     }
 
     #[inline]
-    pub fn next(&mut self) -> Parsed<Option<u8>> {
+    pub(super) fn next(&mut self) -> Parsed<Option<u8>> {
         let Some(byte) = self.peek()? else { return Ok(None) };
         self.reader.consume(1);
         self.offset += 1;
@@ -99,7 +99,7 @@ impl<'a> Source<'a> {
 
     /// Appends the next bytes to `bytes`, as long as they are `wanted`.
     #[inline]
-    pub fn take_while(&mut self, bytes: &mut Vec<u8>, wanted: impl Fn(u8) -> bool) -> Parsed<()> {
+    pub(super) fn take_while(&mut self, bytes: &mut Vec<u8>, wanted: impl Fn(u8) -> bool) -> Parsed<()> {
         while self.peek()?.is_some_and(&wanted) {
             bytes.extend(self.next()?);
         }

@@ -19,7 +19,7 @@ pub(super) struct Times {
 }
 
 impl Times {
-    pub fn add(&mut self, kind: Kind, process: u32, time: Option<f64>, line: u64) -> Result<(), String> {
+    pub(super) fn add(&mut self, kind: Kind, process: u32, time: Option<f64>, line: u64) -> Result<(), String> {
         if kind == Kind::Invoke {
             self.open.extend(time.map(|time| (process, ((time, line), self.latest))));
             return Ok(());

@@ -25,7 +25,7 @@ struct Message {
 
 /// The message that an event handles.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Cause {
+pub(super) struct Cause {
     /// The sender.
     pub from: ReplicaId,
     /// Its kind.
@@ -36,7 +36,7 @@ pub struct Cause {
 
 /// The happened-before relation.
 #[derive(Debug, Default)]
-pub struct Past {
+pub(super) struct Past {
     /// The vector of each replica and event.
     vectors: BTreeMap<(u8, u64), Vector>,
     causes: BTreeMap<(u64, u8), Cause>,
@@ -44,7 +44,7 @@ pub struct Past {
 
 impl Past {
     /// Computes the relation over these observations.
-    pub fn of(recorded: &[Seen]) -> Self {
+    pub(super) fn of(recorded: &[Seen]) -> Self {
         let mut past = Past::default();
         let mut now = [Vector::default(); REPLICAS];
         let mut links: BTreeMap<(u8, u8, MessageKind), (VecDeque<Message>, Message)> = BTreeMap::new();
@@ -107,12 +107,12 @@ impl Past {
     }
 
     /// The message that this event handles at this replica, if there is one.
-    pub fn cause(&self, event: u64, replica: ReplicaId) -> Option<Cause> {
+    pub(super) fn cause(&self, event: u64, replica: ReplicaId) -> Option<Cause> {
         self.causes.get(&(event, replica.0)).copied()
     }
 
     /// Everything that precedes any of these events, each at its replica.
-    pub fn cone(&self, roots: &[(u64, ReplicaId)]) -> Cone {
+    pub(super) fn cone(&self, roots: &[(u64, ReplicaId)]) -> Cone {
         let mut cone = Cone(Vector::default());
         for (event, replica) in roots {
             // If a replica did nothing in an event, its last earlier event is used.
@@ -127,11 +127,11 @@ impl Past {
 
 /// The events that precede a set of events.
 #[derive(Clone, Copy, Debug)]
-pub struct Cone(Vector);
+pub(super) struct Cone(Vector);
 
 impl Cone {
     /// Whether this event at this replica is in the set.
-    pub fn has(&self, event: u64, replica: ReplicaId) -> bool {
+    pub(super) fn has(&self, event: u64, replica: ReplicaId) -> bool {
         self.0[replica.index()] >= event
     }
 }

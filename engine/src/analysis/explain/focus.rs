@@ -19,7 +19,7 @@ const OPS_MAX: usize = 3;
 
 /// What a violation is about.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Focus {
+pub(super) struct Focus {
     /// The ops.
     pub ops: BTreeSet<u64>,
     /// The views.
@@ -50,7 +50,7 @@ pub struct Focus {
 
 impl Focus {
     /// Computes the focus of this violation.
-    pub fn of(case: &Case, recorded: &[Seen], violation: &Violation, transcript: Option<&Transcript>) -> Self {
+    pub(super) fn of(case: &Case, recorded: &[Seen], violation: &Violation, transcript: Option<&Transcript>) -> Self {
         let texts = [violation.expected.as_str(), violation.seen.as_str()];
         let named = |name| -> BTreeSet<u64> { texts.iter().flat_map(|text| numbers(text, name)).collect() };
         let mut focus = Focus {
@@ -125,12 +125,12 @@ impl Focus {
     }
 
     /// Whether the invariant of the violation uses observations of this kind.
-    pub fn judges_by(&self, what: &Observation) -> bool {
+    pub(super) fn judges_by(&self, what: &Observation) -> bool {
         what.is_one_of(self.kinds)
     }
 
     /// Whether the violation names the replica.
-    pub fn names(&self, replica: ReplicaId) -> bool {
+    pub(super) fn names(&self, replica: ReplicaId) -> bool {
         self.replicas.contains(&replica.0)
     }
 }

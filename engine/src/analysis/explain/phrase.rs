@@ -3,39 +3,39 @@
 use sim::{Answer, Field, Lie, Operation, OperationKind, ReplicaId, ReplicaSet};
 
 /// A list of things: `0`, `0 and 2`, `0, 2 and 3`.
-pub fn list<T: ToString>(things: impl IntoIterator<Item = T>) -> String {
+pub(super) fn list<T: ToString>(things: impl IntoIterator<Item = T>) -> String {
     let mut things: Vec<String> = things.into_iter().map(|thing| thing.to_string()).collect();
     let Some(last) = things.pop() else { return "none".to_string() };
     if things.is_empty() { last } else { format!("{} and {last}", things.join(", ")) }
 }
 
 /// Replicas by their numbers: `replica 0`, `replicas 0 and 2`.
-pub fn replicas(ids: impl IntoIterator<Item = ReplicaId>) -> String {
+pub(super) fn replicas(ids: impl IntoIterator<Item = ReplicaId>) -> String {
     let ids: Vec<u8> = ids.into_iter().map(|id| id.0).collect();
     format!("replica{} {}", if ids.len() == 1 { "" } else { "s" }, list(&ids))
 }
 
 /// The replicas of a set.
-pub fn members(set: ReplicaSet) -> String {
+pub(super) fn members(set: ReplicaSet) -> String {
     replicas(set.iter())
 }
 
 /// Adapts a verb to singular or plural. In `verb`, `[s]` is the ending of a verb, and `[its]`, `[it]`, `[is]` and
 /// `[has]` are replaced as well.
-pub fn agree(verb: &str, several: bool) -> String {
+pub(super) fn agree(verb: &str, several: bool) -> String {
     let pairs = [("[s]", "s", ""), ("[its]", "its", "their"), ("[it]", "it", "they"), ("[is]", "is", "are")];
     let pairs = pairs.into_iter().chain([("[has]", "has", "have")]);
     pairs.fold(verb.to_string(), |text, (mark, one, many)| text.replace(mark, if several { many } else { one }))
 }
 
 /// Capitalizes the first letter.
-pub fn capital(text: &str) -> String {
+pub(super) fn capital(text: &str) -> String {
     let mut symbols = text.chars();
     symbols.next().map_or_else(String::new, |first| first.to_uppercase().chain(symbols).collect())
 }
 
 /// Describes what a liar claims. `truth` is the true value of the field, if the observations contain it.
-pub fn lie(lie: Lie, truth: Option<u64>) -> String {
+pub(super) fn lie(lie: Lie, truth: Option<u64>) -> String {
     use sim::protocol::lie::How;
     let kind = format!("{:?}", lie.kind);
     let field = field(lie.field);
@@ -97,7 +97,7 @@ fn field(field: Field) -> &'static str {
 }
 
 /// Describes the request of a client.
-pub fn operation(operation: &Operation) -> String {
+pub(super) fn operation(operation: &Operation) -> String {
     let tenant = operation.tenant;
     match operation.kind {
         OperationKind::Put { key, .. } => format!("a write of key {key} (tenant {tenant})"),
@@ -114,7 +114,7 @@ pub fn operation(operation: &Operation) -> String {
 }
 
 /// Describes the result of a read.
-pub fn answer(operation: &Operation, answer: &Answer) -> String {
+pub(super) fn answer(operation: &Operation, answer: &Answer) -> String {
     let Answer { version, value, .. } = answer;
     match operation.kind {
         OperationKind::Put { .. } | OperationKind::Append { .. } => String::new(),

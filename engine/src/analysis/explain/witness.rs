@@ -16,7 +16,7 @@ const WORDS_MAX: usize = 300;
 
 /// The steps in order, and the number of calls and notes that are left out. A call is one sentence, unless one of the `others` or
 /// another call of the witness happens before its end.
-pub fn steps(
+pub(super) fn steps(
     case: &Case,
     transcript: &Transcript,
     recorded: &[Seen],
@@ -77,7 +77,7 @@ pub fn steps(
 }
 
 /// Whether the case asks for few operations, as a minimized one does. Any of those may matter, so all are told.
-pub fn is_short(case: &Case, transcript: &Transcript) -> bool {
+pub(super) fn is_short(case: &Case, transcript: &Transcript) -> bool {
     let asked = case.steps.as_ref().map_or(case.config.workload.requests as usize, std::vec::Vec::len);
     asked <= OPERATIONS_MAX && transcript.calls.iter().filter(|call| !call.is_final).count() <= OPERATIONS_MAX
 }
@@ -97,7 +97,7 @@ fn at_last_crash<'a>(transcript: &'a Transcript, recorded: &'a [Seen]) -> impl I
 
 /// The last event that can have had a part in a violation whose witness is made of calls. The checkers run
 /// at the end of a run, which may be much later.
-pub fn last_event(transcript: &Transcript) -> Option<u64> {
+pub(super) fn last_event(transcript: &Transcript) -> Option<u64> {
     let witness = transcript.witness.as_ref().filter(|witness| witness.notes.is_empty())?;
     let ends = witness.calls.iter().filter_map(|index| transcript.call(*index)?.ended);
     let revealed = transcript.call(*witness.calls.last()?)?.ended?;
@@ -105,7 +105,7 @@ pub fn last_event(transcript: &Transcript) -> Option<u64> {
 }
 
 /// What a client learns at the end of a call. `name` stands for the operation.
-pub fn ending(call: &Described, name: &str, wording: Wording) -> String {
+pub(super) fn ending(call: &Described, name: &str, wording: Wording) -> String {
     let node = call.node.map_or_else(String::new, |node| format!(" from {}", wording.node(node)));
     match call.outcome {
         "ok" if call.words == call.asked => format!("learns{node} that {name} succeeded"),

@@ -6,12 +6,12 @@ use sim::{Case, Target};
 
 use crate::cases::played::as_played;
 
-pub fn are_in(case: &Case) -> bool {
+pub(super) fn are_in(case: &Case) -> bool {
     case.actions.iter().any(|action| Round::of(&action.what).is_some())
 }
 
 /// Cases with ids in the place of roles: in all actions, or else only in the rounds that did not become elections.
-pub fn pinned(case: &Case, outcomes: &Outcomes) -> Vec<Case> {
+pub(super) fn pinned(case: &Case, outcomes: &Outcomes) -> Vec<Case> {
     let mut all = as_played(case, outcomes);
     for (action, outcome) in all.actions.iter_mut().zip(outcomes.actions()) {
         if let (Some(target), ActionOutcome::Done { target: Some(id), .. }) = (action.what.target_mut(), outcome) {
@@ -29,7 +29,7 @@ pub fn pinned(case: &Case, outcomes: &Outcomes) -> Vec<Case> {
 }
 
 /// Variants of a round with one thing less, or with all faults less.
-pub fn simpler(round: Round) -> Vec<Round> {
+pub(super) fn simpler(round: Round) -> Vec<Round> {
     let Round { requests, asked, wait, until, count, .. } = round;
     let half_wait = wait / Round::WAIT_UNIT / 2 * Round::WAIT_UNIT;
     let variants = [

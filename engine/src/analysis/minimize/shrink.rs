@@ -41,12 +41,12 @@ pub(crate) struct Shrink<T> {
 }
 
 impl<T: Test> Shrink<T> {
-    pub fn new(best: Case, strategy: Strategy, test: T) -> Self {
+    pub(crate) fn new(best: Case, strategy: Strategy, test: T) -> Self {
         Shrink { best, kept: 0, test, strategy }
     }
 
     /// Keeps the first candidate that still fails. Returns whether there is one.
-    pub fn keep(&mut self, candidates: Vec<Case>) -> bool {
+    pub(crate) fn keep(&mut self, candidates: Vec<Case>) -> bool {
         let found = self.test.first_failing(&candidates);
         if let Some(found) = found {
             self.best = candidates.into_iter().nth(found).unwrap_or_else(|| self.best.clone());
@@ -62,7 +62,7 @@ impl<T: Test> Shrink<T> {
         case
     }
 
-    pub fn fewer_actions(&mut self) {
+    pub(crate) fn fewer_actions(&mut self) {
         match self.strategy {
             Strategy::Delta => self.delta(),
             Strategy::Binary => {
@@ -104,7 +104,7 @@ impl<T: Test> Shrink<T> {
         }
     }
 
-    pub fn simpler_actions(&mut self) {
+    pub(crate) fn simpler_actions(&mut self) {
         let mut index = 0;
         while index < self.best.actions.len() && !self.test.is_over() {
             let simpler = reductions::simpler(&self.best.actions[index]);
@@ -120,7 +120,7 @@ impl<T: Test> Shrink<T> {
         }
     }
 
-    pub fn smaller_configuration(&mut self) {
+    pub(crate) fn smaller_configuration(&mut self) {
         while !self.test.is_over() {
             let candidates = reductions::smaller(&self.best);
             if !self.keep(candidates) {

@@ -48,7 +48,7 @@ impl<T: Test> Shrink<T> {
     }
 
     /// Removes halves, quarters and so on, each size from the end of the list, and no fewer than `least` at once.
-    pub fn fewer_steps(&mut self, least: usize) {
+    pub(crate) fn fewer_steps(&mut self, least: usize) {
         let mut size = self.steps().len();
         while size >= least {
             let mut end = self.steps().len();
@@ -61,7 +61,7 @@ impl<T: Test> Shrink<T> {
     }
 
     /// Zero is a generator's simplest choice.
-    pub fn simpler_steps(&mut self) {
+    pub(crate) fn simpler_steps(&mut self) {
         let count = self.steps().len();
         if count > SIMPLIFIED_MAX {
             return;

@@ -37,7 +37,7 @@ pub(super) struct Room {
 }
 
 impl Room {
-    pub fn letters(&self, text: &str) -> usize {
+    pub(super) fn letters(&self, text: &str) -> usize {
         // The scripts of East Asia, and emoji, are twice as wide.
         let columns: usize = text.chars().map(|symbol| 1 + usize::from(symbol >= '\u{2E80}')).sum();
         (columns * self.ten_letters).div_ceil(10)
@@ -76,7 +76,7 @@ pub(super) struct Layout<'a> {
 
 impl<'a> Layout<'a> {
     /// The witness, and as many of the calls nearest to it as fit.
-    pub fn new(picture: &'a Picture, room: Room) -> Self {
+    pub(super) fn new(picture: &'a Picture, room: Room) -> Self {
         let witnesses: Vec<_> = picture.witnesses().rev().take(WITNESSES_MAX).collect();
         let others = neighbours(picture, &witnesses, room);
         let with =
@@ -131,7 +131,7 @@ impl<'a> Layout<'a> {
     }
 
     /// The position of a point. A point that has no place of its own lies between its neighbours.
-    pub fn x(&self, point: Point) -> usize {
+    pub(super) fn x(&self, point: Point) -> usize {
         match (self.places.range(..=point).next_back(), self.places.range(point..).next()) {
             (Some((_, before)), Some((_, after))) => usize::midpoint(*before, *after),
             (None, _) => 0,
@@ -140,7 +140,7 @@ impl<'a> Layout<'a> {
     }
 
     /// Points for the labels of the axis, at least `distance` apart.
-    pub fn ticks(&self, distance: usize) -> Vec<(Point, usize)> {
+    pub(super) fn ticks(&self, distance: usize) -> Vec<(Point, usize)> {
         let mut free = 0;
         let fits = |(_, x): &(Point, usize)| {
             let fits = *x >= free;
@@ -150,12 +150,12 @@ impl<'a> Layout<'a> {
         self.places.iter().map(|(point, x)| (*point, *x)).filter(fits).collect()
     }
 
-    pub fn bar(&self, index: usize) -> Option<&Bar<'a>> {
+    pub(super) fn bar(&self, index: usize) -> Option<&Bar<'a>> {
         self.bars.iter().find(|bar| bar.call.index == index)
     }
 
     /// The drawn spans of a node.
-    pub fn spans(&self, node: &super::Node) -> Vec<(usize, usize, Condition)> {
+    pub(super) fn spans(&self, node: &super::Node) -> Vec<(usize, usize, Condition)> {
         let place = |(number, span): (usize, &super::Span)| {
             let from = if number == 0 { 0 } else { self.x(Point::at(span.from)) };
             let to = if number + 1 == node.spans.len() { self.width } else { self.x(Point::at(span.to)) };
@@ -165,12 +165,12 @@ impl<'a> Layout<'a> {
     }
 
     /// The drawn part of the calm period.
-    pub fn calm(&self, picture: &Picture) -> Option<(usize, usize)> {
+    pub(super) fn calm(&self, picture: &Picture) -> Option<(usize, usize)> {
         picture.calm.map(|(from, to)| (self.x(Point::at(from)), self.x(Point::at(to)))).filter(|(from, to)| from < to)
     }
 
     /// Says how much of the history is drawn.
-    pub fn extent(&self, picture: &Picture) -> String {
+    pub(super) fn extent(&self, picture: &Picture) -> String {
         let (drawn, total) = (self.bars.len(), grouped(picture.total as u64));
         let which = match (picture.witnesses().next(), picture.violated_at) {
             (Some(_), _) => "the witness and those nearest to it",

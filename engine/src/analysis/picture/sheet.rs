@@ -30,25 +30,25 @@ pub(super) struct Sheet {
 }
 
 impl Sheet {
-    pub fn new(width: usize, id: &str) -> Self {
+    pub(super) fn new(width: usize, id: &str) -> Self {
         Sheet { body: String::new(), width, y: 6, tip: format!("{id}-tip") }
     }
 
-    pub fn add(&mut self, height: usize, part: &Markup) {
+    pub(super) fn add(&mut self, height: usize, part: &Markup) {
         self.body.push_str(&part.0);
         self.y += height;
     }
 
     /// Adds a line of text.
-    pub fn line(&mut self, x: usize, class: &str, text: &str) {
+    pub(super) fn line(&mut self, x: usize, class: &str, text: &str) {
         self.add(LINE, &html! { text class=(class) x=(x) y=(self.y + 14) { (text) } });
     }
 
-    pub fn arrow(&self, path: &str) -> Markup {
+    pub(super) fn arrow(&self, path: &str) -> Markup {
         html! { path.order d=(path) marker-end={ "url(#" (self.tip) ")" } {} }
     }
 
-    pub fn finish(self, picture: &Picture) -> Drawing {
+    pub(super) fn finish(self, picture: &Picture) -> Drawing {
         let (width, height) = (self.width, self.y + MARGIN);
         let markup = html! {
             svg.history xmlns="http://www.w3.org/2000/svg" viewBox={ "0 0 " (width) " " (height) } width=(width) height=(height)

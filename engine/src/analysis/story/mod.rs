@@ -102,24 +102,24 @@ impl StoryEntry {
     }
 
     /// Whether it says that a server has ended by itself.
-    pub fn is_ending(&self) -> bool {
+    pub(crate) fn is_ending(&self) -> bool {
         self.kind == Kind::Remark
             && ["the node ended ", "the sidecar ended "].iter().any(|it| self.text.starts_with(it))
     }
 
     /// Whether it is a message whose content shows only as bytes.
-    pub fn is_binary(&self) -> bool {
+    pub(crate) fn is_binary(&self) -> bool {
         self.packet().is_some() && self.text.starts_with(|first: char| first.is_ascii_digit())
     }
 
-    pub fn packet(&self) -> Option<&Packet> {
+    pub(crate) fn packet(&self) -> Option<&Packet> {
         if let Kind::Packet(packet) = &self.kind { Some(packet) } else { None }
     }
 }
 
 impl Story {
     /// The story of the engine's last run, which was recorded, up to the event `last`.
-    pub fn of(case: &Case, engine: &Engine, violation: Option<&Violation>, last: u64) -> Story {
+    pub(crate) fn of(case: &Case, engine: &Engine, violation: Option<&Violation>, last: u64) -> Story {
         let wording = engine.system().wording();
         let mut entries = lines::tidy(engine.notes().iter().map(|note| StoryEntry::of_line(note, wording)).collect());
         entries.extend(packets::entries(engine));
@@ -136,7 +136,7 @@ impl Story {
     }
 
     /// The positions of the `most` heaviest entries that are wanted, in order. Of equal ones, the later count.
-    pub fn heaviest(&self, most: usize, is_wanted: impl Fn(&StoryEntry) -> bool) -> Vec<usize> {
+    pub(crate) fn heaviest(&self, most: usize, is_wanted: impl Fn(&StoryEntry) -> bool) -> Vec<usize> {
         let mut places: Vec<_> = (0..self.entries.len()).filter(|place| is_wanted(&self.entries[*place])).collect();
         places.sort_by_key(|place| std::cmp::Reverse((self.entries[*place].weight, *place)));
         places.truncate(most);

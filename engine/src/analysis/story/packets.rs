@@ -30,12 +30,12 @@ pub(crate) struct Packet {
 }
 
 impl Packet {
-    pub fn is_lost(&self) -> bool {
+    pub(crate) fn is_lost(&self) -> bool {
         self.was_dropped && self.took.is_none()
     }
 
     /// What went wrong on its way.
-    pub fn mishap(&self) -> Option<String> {
+    pub(crate) fn mishap(&self) -> Option<String> {
         let late =
             self.took.filter(|took| *took >= LATE).map(|took| format!("arrives after {}", self.clock.time(took)));
         late.or_else(|| self.is_lost().then(|| "never arrives".into()))
@@ -128,7 +128,7 @@ pub(super) fn emphasize(entries: &mut [StoryEntry], case: &Case) {
 pub(crate) struct Labels(BTreeMap<(u64, u8, u8), (String, String)>);
 
 impl Labels {
-    pub fn of(engine: &Engine) -> Labels {
+    pub(crate) fn of(engine: &Engine) -> Labels {
         let mut labels = BTreeMap::<_, (String, String)>::new();
         for Sent { note, packet, words, .. } in transmissions(engine).filter(|sent| !sent.words.is_empty()) {
             let label = labels.entry((note.event, note.replica.0, packet.to.0));
@@ -137,7 +137,7 @@ impl Labels {
         Labels(labels)
     }
 
-    pub fn get(&self, event: u64, from: u8, to: u8) -> Option<&(String, String)> {
+    pub(crate) fn get(&self, event: u64, from: u8, to: u8) -> Option<&(String, String)> {
         self.0.get(&(event, from, to))
     }
 }

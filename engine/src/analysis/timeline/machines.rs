@@ -20,7 +20,7 @@ pub(super) struct Machines {
 }
 
 impl Machines {
-    pub fn of(case: &Case, engine: &Engine, outcome: &Outcome) -> Self {
+    pub(super) fn of(case: &Case, engine: &Engine, outcome: &Outcome) -> Self {
         let violation: Option<&sim::Violation> =
             if let Verdict::Violated(it) = &outcome.verdict { Some(it) } else { None };
         let is_seen =
@@ -32,7 +32,7 @@ impl Machines {
         Machines { story, labels: Labels::of(engine), history_leads: is_seen && engine.calls().is_some() }
     }
 
-    pub fn text(&self, timeline: &Timeline, history: &Picture, width: usize, show: Show) -> String {
+    pub(super) fn text(&self, timeline: &Timeline, history: &Picture, width: usize, show: Show) -> String {
         let mut parts = Vec::new();
         if self.history_leads {
             parts.push(picture::text::render(history, width));
@@ -46,14 +46,14 @@ impl Machines {
         text::heading(timeline) + &parts.join("\n")
     }
 
-    pub fn svg(&self, timeline: &Timeline, history: &Picture) -> String {
+    pub(super) fn svg(&self, timeline: &Timeline, history: &Picture) -> String {
         if self.history_leads {
             return picture::svg::file(history);
         }
         Sequence::new(timeline, &self.story, BRIEF).drawing(true).into_string() + "\n"
     }
 
-    pub fn figures(&self, timeline: &Timeline, history: &Picture, id: &str) -> Markup {
+    pub(super) fn figures(&self, timeline: &Timeline, history: &Picture, id: &str) -> Markup {
         let clients =
             html! { h3 { "What the clients saw" } (picture::page::figure(history, &format!("{id}-history"))) };
         let [brief, full] = [BRIEF, FULL].map(|most| Sequence::new(timeline, &self.story, most));

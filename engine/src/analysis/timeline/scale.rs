@@ -27,7 +27,7 @@ struct Piece {
 
 /// A shortened stretch of time, with its position.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Break {
+pub(super) struct Break {
     /// Its duration.
     pub duration: Time,
     /// Its left end.
@@ -38,7 +38,7 @@ pub struct Break {
 
 impl Break {
     /// The rounded duration as text.
-    pub fn words(&self) -> String {
+    pub(super) fn words(&self) -> String {
         let unit = match self.duration {
             10_000_000_000.. => SECOND,
             1_000_000_000.. => SECOND / 10,
@@ -51,14 +51,18 @@ impl Break {
 
 /// The scale of a picture.
 #[derive(Clone, Debug)]
-pub struct Scale {
+pub(super) struct Scale {
     pieces: Vec<Piece>,
 }
 
 impl Scale {
     /// Creates the scale from time `from` at position `start` to time `to` at position `end`, with visible events at
     /// `times`.
-    pub fn new((from, to): (Time, Time), (start, end): (f64, f64), times: impl IntoIterator<Item = Time>) -> Self {
+    pub(super) fn new(
+        (from, to): (Time, Time),
+        (start, end): (f64, f64),
+        times: impl IntoIterator<Item = Time>,
+    ) -> Self {
         let mut times: Vec<Time> = times.into_iter().filter(|at| (from..=to).contains(at)).collect();
         times.extend([from, to]);
         times.sort_unstable();
@@ -86,7 +90,7 @@ impl Scale {
     }
 
     /// The position of a time. Times outside of the range are placed at its ends.
-    pub fn place(&self, at: Time) -> f64 {
+    pub(super) fn place(&self, at: Time) -> f64 {
         let index = self.pieces.partition_point(|piece| piece.to < at).min(self.pieces.len() - 1);
         let Piece { from, to, start, end, .. } = self.pieces[index];
         if to == from {
@@ -97,7 +101,7 @@ impl Scale {
 
     /// The pieces in a format for the page's script: from, to, start, end, and 1 if shortened, separated by commas and
     /// semicolons.
-    pub fn pieces(&self) -> String {
+    pub(super) fn pieces(&self) -> String {
         let piece = |piece: &Piece| {
             let Piece { from, to, start, end, shortened } = piece;
             format!("{from},{to},{start:.3},{end:.3},{}", u8::from(*shortened))
@@ -106,13 +110,13 @@ impl Scale {
     }
 
     /// The shortened stretches.
-    pub fn breaks(&self) -> impl Iterator<Item = Break> {
+    pub(super) fn breaks(&self) -> impl Iterator<Item = Break> {
         let shortened = self.pieces.iter().filter(|piece| piece.shortened);
         shortened.map(|piece| Break { duration: piece.to - piece.from, start: piece.start, end: piece.end })
     }
 
     /// Round times at least `distance` apart, with their positions.
-    pub fn ticks(&self, distance: f64) -> Vec<(Time, f64)> {
+    pub(super) fn ticks(&self, distance: f64) -> Vec<(Time, f64)> {
         let even = |piece: &&Piece| !piece.shortened && piece.to > piece.from;
         let density = |piece: &Piece| (piece.end - piece.start) / (piece.to - piece.from) as f64;
         let Some(density) = self.pieces.iter().find(even).map(density).filter(|density| *density > 0.0) else {

@@ -36,7 +36,7 @@ pub(super) struct Sequence<'a> {
 
 impl<'a> Sequence<'a> {
     /// At most so many entries within the time and the machines of the timeline.
-    pub fn new(timeline: &'a Timeline, story: &'a Story, most: usize) -> Self {
+    pub(super) fn new(timeline: &'a Timeline, story: &'a Story, most: usize) -> Self {
         let has_lane = |id: sim::ReplicaId| timeline.lanes.iter().any(|lane| lane.replica == id.0);
         let is_inside = |entry: &StoryEntry| {
             (timeline.from..=timeline.to).contains(&entry.at)
@@ -76,12 +76,12 @@ impl<'a> Sequence<'a> {
         Sequence { timeline, rows }
     }
 
-    pub fn has_gaps(&self) -> bool {
+    pub(super) fn has_gaps(&self) -> bool {
         self.rows.iter().any(|(_, row)| matches!(row, SequenceRow::Gap(..)))
     }
 
     /// One line for each row.
-    pub fn text(&self, width: usize) -> String {
+    pub(super) fn text(&self, width: usize) -> String {
         let name = |id: sim::ReplicaId| self.timeline.wording().machine(id.0);
         self.rows.iter().fold(String::new(), |mut text, (at, row)| {
             let who = match row {
@@ -98,7 +98,7 @@ impl<'a> Sequence<'a> {
     }
 
     /// The diagram. If it is for a file, it has a heading and its styles.
-    pub fn drawing(&self, is_for_file: bool) -> Markup {
+    pub(super) fn drawing(&self, is_for_file: bool) -> Markup {
         let heading = if is_for_file { layout::heading(self.timeline) } else { Vec::new() };
         let line = |number: usize| layout::HEADING_TOP + number as f64 * layout::HEADING_LINE;
         let top = line(heading.len()) + 8.0;

@@ -27,7 +27,7 @@ pub(super) struct Opening {
 
 impl Opening {
     /// That of a target with these arguments.
-    pub fn of(target: &str, mut arguments: impl Iterator<Item = OsString>) -> Result<Self, Error> {
+    pub(super) fn of(target: &str, mut arguments: impl Iterator<Item = OsString>) -> Result<Self, Error> {
         let seeds = seed_corpus::packed(target)?.into_iter().flat_map(|packed| packed.inputs.into_values());
         let has_limit = arguments.any(|argument| argument.as_encoded_bytes().starts_with(b"-max_len="));
         // libFuzzer accepts no empty mutation.
@@ -36,23 +36,23 @@ impl Opening {
     }
 
     /// An input has run, so it is not needed as a seed.
-    pub fn ran(&mut self, input: &[u8]) {
+    pub(super) fn ran(&mut self, input: &[u8]) {
         self.seeds.remove(input);
     }
 
     /// Gives these inputs, and no more seeds.
-    pub fn replace_seeds(&mut self, head: Vec<Vec<u8>>) {
+    pub(super) fn replace_seeds(&mut self, head: Vec<Vec<u8>>) {
         self.seeds.clear();
         self.head = head.into_iter().filter(|input| !input.is_empty()).collect();
     }
 
     /// The longest that a new input may be, if libFuzzer has room for so many bytes.
-    pub fn limit(&self, max_size: usize) -> usize {
+    pub(super) fn limit(&self, max_size: usize) -> usize {
         max_size.min(self.bytes_max.unwrap_or(max_size))
     }
 
     /// Writes a seed to `data`, as far as it fits, and returns its length. `None` if it is a mutation's turn.
-    pub fn next(&mut self, data: &mut [u8], random: u32) -> Option<usize> {
+    pub(super) fn next(&mut self, data: &mut [u8], random: u32) -> Option<usize> {
         let mut draw = Draw::new(random.into(), "seed");
         let seed = if self.seeds.is_empty() {
             self.head.pop_front()?

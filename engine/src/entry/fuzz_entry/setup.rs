@@ -37,7 +37,7 @@ pub(super) struct Settings {
 
 impl Settings {
     /// The command of the project's own program that replays a failure file, if the project names that program.
-    pub fn replay_in_project(&self, file: &Path) -> Option<String> {
+    pub(super) fn replay_in_project(&self, file: &Path) -> Option<String> {
         let command = text::printable(self.project.command.as_ref()?);
         let file = file.strip_prefix(self.project.file.parent()?).map_or(path::absolute(file).ok()?, PathBuf::from);
         Some(format!("{command} repro {}", text::path_argument(&file)))

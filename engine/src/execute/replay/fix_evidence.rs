@@ -68,7 +68,7 @@ pub(super) fn needs_failed_call(file: &Failure) -> bool {
 
 impl Demands<'_> {
     /// The evidence of the engine's last run.
-    pub fn evidence(&self, engine: &Engine, replay: &Replay) -> Evidence {
+    pub(super) fn evidence(&self, engine: &Engine, replay: &Replay) -> Evidence {
         if let Some(why) = &replay.cut_off {
             return Evidence::None(why.clone());
         }
@@ -133,7 +133,7 @@ impl Demands<'_> {
 
     /// The positions of the faults that have waited in vain for a site of servers in the engine's last run. A campaign saves
     /// only the faults whose sites its run has come to.
-    pub fn missed_sites(&self, engine: &Engine, actions: &[Action]) -> Vec<usize> {
+    pub(super) fn missed_sites(&self, engine: &Engine, actions: &[Action]) -> Vec<usize> {
         let is_missed = |place: &usize| {
             let has_come = engine.tally().hits.iter().any(|hit| usize::from(hit.action) == *place);
             !has_come && actions[*place].when.site().is_some() && self.matters(*place, &actions[*place])

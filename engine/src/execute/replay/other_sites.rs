@@ -16,7 +16,7 @@ pub(super) struct OtherSites(BTreeMap<Label, Vec<(Label, u32)>>);
 
 impl OtherSites {
     /// `missed` has the positions of the actions whose sites the engine's last run has missed.
-    pub fn of(engine: &Engine, case: &Case, missed: &[usize]) -> OtherSites {
+    pub(super) fn of(engine: &Engine, case: &Case, missed: &[usize]) -> OtherSites {
         let mut visits = BTreeMap::<Label, u32>::new();
         for (site, count) in &engine.tally().visits {
             for name in [site.name].into_iter().chain(site.name_with_line) {
@@ -37,7 +37,7 @@ impl OtherSites {
     }
 
     /// The case with those faults at other visits, or at other sites. Later rounds stray further.
-    pub fn moved(&self, mut case: Case, missed: &[usize], round: u64) -> Case {
+    pub(super) fn moved(&self, mut case: Case, missed: &[usize], round: u64) -> Case {
         for place in missed {
             let Some(own) = case.actions[*place].when.site() else { continue };
             let Some(others) = self.0.get(&own.name).filter(|others| !others.is_empty()) else { continue };

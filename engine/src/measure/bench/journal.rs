@@ -20,7 +20,7 @@ pub(super) struct Journal {
 
 impl Journal {
     /// Opens the file to append to, and returns the trials of earlier runs.
-    pub fn open<S, T>(path: PathBuf, settings: &S) -> Result<(Journal, Vec<T>), Error>
+    pub(super) fn open<S, T>(path: PathBuf, settings: &S) -> Result<(Journal, Vec<T>), Error>
     where
         S: Serialize + DeserializeOwned + PartialEq,
         T: DeserializeOwned,
@@ -51,7 +51,7 @@ impl Journal {
     }
 
     /// Does the tasks on this many threads. Returns their results in order, or the first error, after which no task begins.
-    pub fn in_parallel<T: Sync, R: Send>(
+    pub(super) fn in_parallel<T: Sync, R: Send>(
         tasks: &[T],
         jobs: usize,
         work: impl Fn(&T) -> Result<R, Error> + Sync,
@@ -74,7 +74,7 @@ impl Journal {
     }
 
     /// Makes a trial and appends it, unless `stop` is set. Ctrl-C reaches the trial's process too, so a later result is discarded.
-    pub fn record<T: Serialize>(
+    pub(super) fn record<T: Serialize>(
         &self,
         stop: &AtomicBool,
         trial: impl FnOnce() -> Result<T, Error>,

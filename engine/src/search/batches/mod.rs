@@ -64,7 +64,7 @@ struct Queue<'a> {
 }
 
 impl Workers {
-    pub fn new(order: Order, settings: Settings, jobs: usize, limits: Limits) -> Result<Self, Error> {
+    pub(crate) fn new(order: Order, settings: Settings, jobs: usize, limits: Limits) -> Result<Self, Error> {
         let program = own_program()?;
         let limits = Limits { time: Some(limits.time_of_a_run()), ..limits };
         let processes = (0..jobs.max(1)).map(|_| Worker::new(&program, COMMAND, Stdio::inherit, limits)).collect();
@@ -73,7 +73,7 @@ impl Workers {
 
     /// Runs the cases until all are done, one is fatal, or `stop` is set. `add` gets the tally of each batch, with the
     /// number of its first case.
-    pub fn run(
+    pub(crate) fn run(
         &mut self,
         source: Source<'_>,
         stop: &AtomicBool,

@@ -34,7 +34,7 @@ pub(super) struct Findings {
 
 impl Findings {
     /// Saves the worker's run with this number, unless there are enough files like it. Returns the news for the parent.
-    pub fn keep(&mut self, run: &Run<'_>, number: u64, inbox: Option<&Inbox>) -> io::Result<Option<Report>> {
+    pub(super) fn keep(&mut self, run: &Run<'_>, number: u64, inbox: Option<&Inbox>) -> io::Result<Option<Report>> {
         if run.is_presumed || run.is_stopped {
             return Ok(None);
         }

@@ -22,20 +22,20 @@ pub(super) struct HeadPart {
 
 impl HeadPart {
     /// The parent reports a head that cannot be read.
-    pub fn new(repeated: Option<&Path>) -> Self {
+    pub(super) fn new(repeated: Option<&Path>) -> Self {
         let earlier = repeated.map(|head| read_head(head).unwrap_or_default().into_iter().rev().collect());
         HeadPart { ranking: Ranking::default(), earlier }
     }
 
     /// Writes an earlier input if it is the turn of one, and returns its length.
-    pub fn next(&mut self, runs: u64, data: &mut [u8]) -> Option<usize> {
+    pub(super) fn next(&mut self, runs: u64, data: &mut [u8]) -> Option<usize> {
         let input = self.earlier.as_mut().filter(|_| runs.is_multiple_of(EVERY))?.pop().filter(|it| !it.is_empty())?;
         data.get_mut(..input.len())?.copy_from_slice(&input);
         Some(input.len())
     }
 
     /// Without this file, the earlier head stays.
-    pub fn leave(&self, file: &Path) {
+    pub(super) fn leave(&self, file: &Path) {
         let _ = order::encode(self).map(|bytes| std::fs::write(file, bytes));
     }
 }

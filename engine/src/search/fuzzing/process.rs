@@ -16,7 +16,7 @@ use crate::search::fuzzing::last_input::{Left, has_stalled};
 use crate::search::fuzzing::worker::STATUS_EVERY;
 
 /// An event from a worker.
-pub enum Event {
+pub(super) enum Event {
     /// The worker sent a message.
     Said(Box<Report>),
     /// A run of the worker has ended.
@@ -26,7 +26,7 @@ pub enum Event {
 }
 
 /// The parameters of a worker process.
-pub struct Start<'a> {
+pub(super) struct Start<'a> {
     /// Its order and its search, encoded.
     pub order: Vec<u8>,
     /// The log file for libFuzzer's output.
@@ -36,7 +36,7 @@ pub struct Start<'a> {
 }
 
 /// A running worker.
-pub struct Process {
+pub(super) struct Process {
     /// Its time is that since it last said something. It does so between runs only.
     worker: Supervised,
     last_input: PathBuf,
@@ -45,7 +45,7 @@ pub struct Process {
 
 impl Process {
     /// Starts a worker. Its messages go to `events`, with its number.
-    pub fn start(start: Start<'_>, number: usize, events: Sender<(usize, Event)>) -> Result<Self, Error> {
+    pub(super) fn start(start: Start<'_>, number: usize, events: Sender<(usize, Event)>) -> Result<Self, Error> {
         let log = append_to(start.log);
         let log = log.map_err(|error| Error::io("write", start.log, &error, "choose another --output-dir"))?;
         let cannot = |error: std::io::Error| Error::Io(format!("cannot start a worker process: {error}; try again"));
@@ -77,37 +77,37 @@ impl Process {
     }
 
     /// Notes that the worker has said something.
-    pub fn hear(&mut self) {
+    pub(super) fn hear(&mut self) {
         self.worker.time.restart();
     }
 
     /// Kills the worker if a run takes too long, or the process too much memory.
-    pub fn enforce_limits(&mut self, limits: Limits) {
+    pub(super) fn enforce_limits(&mut self, limits: Limits) {
         self.worker.enforce(Limits { time: limits.time.map(|time| time + STATUS_EVERY), ..limits });
     }
 
     /// Whether the worker was killed because a run took too long.
-    pub fn has_timed_out(&self) -> bool {
+    pub(super) fn has_timed_out(&self) -> bool {
         matches!(self.worker.exceeded, Some(Excess::Time(_)))
     }
 
     /// Asks the worker to exit after the current input.
-    pub fn ask_to_leave(&mut self) {
+    pub(super) fn ask_to_leave(&mut self) {
         self.worker.child.stdin = None;
     }
 
     /// Kills a worker that does not exit.
-    pub fn kill(&mut self) {
+    pub(super) fn kill(&mut self) {
         let _ = self.worker.child.kill();
     }
 
     /// Waits for a worker whose output has ended.
-    pub fn wait(&mut self) {
+    pub(super) fn wait(&mut self) {
         let _ = self.worker.child.wait();
     }
 
     /// How it ended, in words that follow "a worker died". This reads the symbols of the program, which is slow.
-    pub fn death(&mut self) -> String {
+    pub(super) fn death(&mut self) -> String {
         let status = self.worker.child.wait();
         match (self.worker.exceeded, status) {
             (Some(Excess::Time(time)), _) => format!("in a run without an end after {} s", time.as_secs()),
@@ -118,7 +118,7 @@ impl Process {
     }
 
     /// What the worker was doing when it died.
-    pub fn left(&self) -> Left {
+    pub(super) fn left(&self) -> Left {
         Left::read(&self.last_input)
     }
 
@@ -129,4 +129,4 @@ impl Process {
 }
 
 /// How long a worker that was asked to leave may take before it is killed.
-pub const PATIENCE: Duration = Duration::from_secs(5);
+pub(super) const PATIENCE: Duration = Duration::from_secs(5);

@@ -13,7 +13,7 @@ use sim::{Action, ActionKind, ReplicaId, Time, When};
 use super::stage::Stage;
 
 /// Faults at 1 to 15 moments from the time `begin` on, mostly at few. Many hit `subject`, and the first ones often at once.
-pub fn from(begin: Time, subject: Option<ReplicaId>, scenario: &Stage<'_>, draw: &mut Draw) -> Vec<Action> {
+pub(super) fn from(begin: Time, subject: Option<ReplicaId>, scenario: &Stage<'_>, draw: &mut Draw) -> Vec<Action> {
     let mut actions = Vec::new();
     for moment in 0..draw.magnitude(1, 4) {
         if draw.chance(if moment == 0 { 25 } else { 70 }) {
@@ -32,7 +32,7 @@ pub fn from(begin: Time, subject: Option<ReplicaId>, scenario: &Stage<'_>, draw:
 }
 
 /// Faults that wait for one of the next observations of some kind, often for one of `subject`.
-pub fn reaction(subject: Option<ReplicaId>, scenario: &Stage<'_>, draw: &mut Draw) -> Vec<Action> {
+pub(super) fn reaction(subject: Option<ReplicaId>, scenario: &Stage<'_>, draw: &mut Draw) -> Vec<Action> {
     let when = When::After {
         watch: scenario.trigger(draw),
         replica: subject.filter(|_| draw.chance(40)),

@@ -10,7 +10,7 @@ use sim::{Action, ActionKind, Plan, ReplicaId, ReplicaSet, Target, When};
 use super::pairs::menu::{damage, long, short};
 
 /// `None` if the cluster has fewer than three nodes, or if no scenario of the target admits these faults.
-pub fn plan(choice: &Choice, draw: &mut Draw) -> Option<Plan> {
+pub(super) fn plan(choice: &Choice, draw: &mut Draw) -> Option<Plan> {
     let nodes = choice.scenarios()[0].config.cluster.replicas;
     let mut ids: Vec<_> = (0..nodes).collect();
     draw.shuffle(&mut ids);

@@ -37,7 +37,7 @@ pub(super) struct Budget {
 }
 
 impl Budget {
-    pub fn plain(&self) -> u64 {
+    pub(super) fn plain(&self) -> u64 {
         self.plain.unwrap_or(GUESS)
     }
 
@@ -50,12 +50,12 @@ impl Budget {
     }
 
     /// Sorts the claims into the order in which their strategies are asked for a plan.
-    pub fn order(&self, claims: &mut [Claim]) {
+    pub(super) fn order(&self, claims: &mut [Claim]) {
         claims.sort_by_key(|claim| (self.account(claim).spent + self.estimate(claim)) / claim.share);
     }
 
     /// Begins the turn of a strategy. Those that were asked in vain save nothing up, or they would later take all turns.
-    pub fn begin(&mut self, claim: &Claim, idle: &[Claim]) {
+    pub(super) fn begin(&mut self, claim: &Claim, idle: &[Claim]) {
         let (level, advance) = (self.account(claim).spent / claim.share, self.estimate(claim).max(GUESS));
         for other in idle {
             let least = (level * other.share).saturating_sub(self.estimate(other));
@@ -67,12 +67,12 @@ impl Budget {
     }
 
     /// Whose turn it is.
-    pub fn turn(&self) -> Option<Strategy> {
+    pub(super) fn turn(&self) -> Option<Strategy> {
         self.turn.map(|(strategy, _)| strategy)
     }
 
     /// Charges a run of the present turn.
-    pub fn charge(&mut self, work: u64) {
+    pub(super) fn charge(&mut self, work: u64) {
         self.plain.get_or_insert(work);
         let Some((strategy, advance)) = &mut self.turn else { return };
         let account = self.accounts.entry(*strategy).or_default();

@@ -10,13 +10,13 @@ use sim::base::random::prf;
 use sim::plan::label::Label;
 
 /// The number of parts.
-pub const PARTS: u64 = 4;
+pub(crate) const PARTS: u64 = 4;
 /// A site in focus counts so many times. The others still get a turn when it leads to nothing.
 const WEIGHT: u64 = 32;
 
 /// Some of the parts; by default, all.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Focus(Range<u64>);
+pub(crate) struct Focus(Range<u64>);
 
 impl Default for Focus {
     fn default() -> Self {
@@ -26,7 +26,7 @@ impl Default for Focus {
 
 impl Focus {
     /// The parts of these workers, if the parts are spread evenly over `all` workers.
-    pub fn of(workers: Range<u64>, all: u64) -> Self {
+    pub(crate) fn of(workers: Range<u64>, all: u64) -> Self {
         Focus(workers.start * PARTS / all..(workers.end * PARTS).div_ceil(all))
     }
 

@@ -26,7 +26,7 @@ const TUNED: u64 = 60;
 const QUIET: u64 = 10;
 
 /// A plan for the scenario, without its number and its seed.
-pub fn plan(scenario: &Stage<'_>, is_aimed: bool, actions_max: usize, draw: &mut Draw) -> Plan {
+pub(super) fn plan(scenario: &Stage<'_>, is_aimed: bool, actions_max: usize, draw: &mut Draw) -> Plan {
     if scenario.is_bft() && scenario.is_swarm && scenario.config.cluster.byzantine > 0 && draw.chance(ATTACKING) {
         let liar = draw.below(256) as u8;
         let mut actions = scenario.any_attack(liar, draw);
@@ -63,14 +63,14 @@ pub fn plan(scenario: &Stage<'_>, is_aimed: bool, actions_max: usize, draw: &mut
 }
 
 /// The scenario's own faults and up to four random ones, as in `vopr run`.
-pub fn scripted(scenario: &Stage<'_>, actions_max: usize, draw: &mut Draw) -> Plan {
+pub(super) fn scripted(scenario: &Stage<'_>, actions_max: usize, draw: &mut Draw) -> Plan {
     let count = draw.below(ADDED_MAX + 1).min(actions_max as u64);
     let actions = (0..count).filter_map(|_| scenario.action(draw)).collect();
     Plan { liar: draw.below(256) as u8, actions, ..Plan::default() }
 }
 
 /// Sometimes lets the clients come late, pause, or miss a replica, each for several timeouts.
-pub fn quiet_clients(scenario: &Scenario, draw: &mut Draw) -> Vec<Action> {
+pub(super) fn quiet_clients(scenario: &Scenario, draw: &mut Draw) -> Vec<Action> {
     let (config, mut actions) = (&scenario.config, Vec::new());
     let long = |draw: &mut Draw| draw.magnitude(config.cluster.view_change_timeout, 3);
     if draw.chance(QUIET) {
@@ -88,7 +88,7 @@ pub fn quiet_clients(scenario: &Scenario, draw: &mut Draw) -> Vec<Action> {
 }
 
 /// Often lets a plan begin with other options, if the system has any and the plan has none.
-pub fn tune(scenario: &Scenario, actions: &mut Vec<Action>, draw: &mut Draw) {
+pub(super) fn tune(scenario: &Scenario, actions: &mut Vec<Action>, draw: &mut Draw) {
     let is_tuned = actions.iter().any(|action| (action.when, action.what.fault()) == (When::At(0), Fault::Tuning));
     if scenario.palette.system_faults.contains(&Fault::Tuning) && !is_tuned && draw.chance(TUNED) {
         let what = scenario.palette.random(Fault::Tuning, draw, &scenario.config);

@@ -31,7 +31,7 @@ const DOOMED_WEIGHT: u32 = 8;
 
 /// A moment in the run of an input.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Place {
+pub(super) struct Place {
     /// The input.
     pub input: Rc<[u8]>,
     /// When and where its run reached the slot.
@@ -77,7 +77,7 @@ struct Current {
 
 /// The known places.
 #[derive(Debug)]
-pub struct Frontier {
+pub(super) struct Frontier {
     slots: Vec<Slot>,
     trails: [Trail; 2],
     current: Option<Current>,
@@ -93,7 +93,7 @@ impl Frontier {
     /// Records that the run of an input reached these slots. Returns whether it was the first at one. The run becomes the place of
     /// a slot only if `moments` says when it was there. It is `doomed` if it ended at a known cause, which shortens the stay that
     /// it belongs to.
-    pub fn saw(&mut self, input: &Rc<[u8]>, reached: &[u32], moments: &[Moment], doomed: bool) -> bool {
+    pub(super) fn saw(&mut self, input: &Rc<[u8]>, reached: &[u32], moments: &[Moment], doomed: bool) -> bool {
         if let Some(current) = self.current.as_mut().filter(|current| current.tried) {
             current.tried = false;
             current.left >>= u8::from(doomed);
@@ -121,7 +121,7 @@ impl Frontier {
     }
 
     /// The place from which the next plan goes on. `below(n)` draws a number below `n`.
-    pub fn pick(&mut self, mut below: impl FnMut(u64) -> u64) -> Option<Place> {
+    pub(super) fn pick(&mut self, mut below: impl FnMut(u64) -> u64) -> Option<Place> {
         if let Some(current) = self.current.as_mut().filter(|current| current.left > 0) {
             (current.left, current.tried) = (current.left - 1, true);
             return Some(current.place.clone());
@@ -164,7 +164,7 @@ impl Frontier {
     }
 
     /// Whether the search has a goal that runs came closer to and did not meet.
-    pub fn has_goal(&self) -> bool {
+    pub(super) fn has_goal(&self) -> bool {
         self.trails[TOWARD].places.last().is_some_and(|(slot, _)| *slot < slot_of_waypoint(GOAL, MET))
     }
 }

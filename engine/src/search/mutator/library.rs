@@ -142,13 +142,13 @@ impl Library {
     }
 
     /// The names of the strategies, and of their parts that can be switched off.
-    pub fn names() -> Vec<&'static str> {
+    pub(super) fn names() -> Vec<&'static str> {
         let strategies = Library::default().strategies().map(|strategy| strategy.name());
         strategies.into_iter().chain([Rounds::FEEDBACK, "change"]).collect()
     }
 
     /// Writes the next input, and returns its length.
-    pub fn next(&mut self, mutator: &mut Mutator, request: &mut Request<'_>, draw: &mut Draw) -> usize {
+    pub(super) fn next(&mut self, mutator: &mut Mutator, request: &mut Request<'_>, draw: &mut Draw) -> usize {
         if mutator.is_on(Fresh.name())
             && let Some(plan) = mutator.opening(draw)
         {
@@ -174,7 +174,7 @@ impl Library {
     }
 
     /// Records how many events were simulated for the input that was made last.
-    pub fn charge(&mut self, simulated: u64) {
+    pub(super) fn charge(&mut self, simulated: u64) {
         let Some(place) = self.last.take() else { return };
         self.events += simulated;
         self.costs[place] = self.costs[place] - self.costs[place] / MEMORY + simulated + START_COST;

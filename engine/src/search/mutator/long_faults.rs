@@ -28,7 +28,7 @@ pub(super) struct LongFaults {
 }
 
 impl LongFaults {
-    pub fn saw(&mut self, plan: &Plan, events: u64, timing: &Timing) {
+    pub(super) fn saw(&mut self, plan: &Plan, events: u64, timing: &Timing) {
         self.timers.extend(&timing.timers);
         let seconds = |it: &Action| if let ActionKind::Linger { seconds } = it.what { Some(seconds) } else { None };
         if let Some(seconds) = plan.actions.iter().filter_map(seconds).reduce(u32::saturating_add) {
@@ -44,7 +44,7 @@ impl LongFaults {
     }
 
     /// The least tried fault and length. Clients ask before its long part, and after it.
-    pub fn next(&mut self, choice: &Choice, events: u64, draw: &mut Draw) -> Vec<Action> {
+    pub(super) fn next(&mut self, choice: &Choice, events: u64, draw: &mut Draw) -> Vec<Action> {
         let is_double = self.tries.len() > 1 && draw.chance(DOUBLE);
         let (begin, duration) = if is_double {
             (draw.between(FAILOVER / 2, FAILOVER), 3 * FAILOVER / 2)

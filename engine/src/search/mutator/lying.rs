@@ -13,7 +13,7 @@ const DRAWN_MAX: u64 = 12;
 
 /// Lies about several kinds of messages, which wait from the beginning. Each replica is cut off in turn, so that the liar votes,
 /// leads, falls behind, and is asked for what others have missed.
-pub fn actions(scenario: &Scenario, draw: &mut Draw) -> Vec<Action> {
+pub(super) fn actions(scenario: &Scenario, draw: &mut Draw) -> Vec<Action> {
     let Scenario { palette, config, .. } = scenario;
     let mut lies: Vec<Lie> = Vec::new();
     for _ in 0..draw.between(1, DRAWN_MAX) {

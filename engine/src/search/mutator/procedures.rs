@@ -33,7 +33,7 @@ fn count_of(choice: &Choice) -> usize {
 
 impl Procedures {
     /// The weight of these plans. Each procedure runs once early. Other strategies replace nodes, too.
-    pub fn share(&self, choice: &Choice) -> u64 {
+    pub(super) fn share(&self, choice: &Choice) -> u64 {
         match count_of(choice) {
             0 => 10,
             count if self.made < count => SHARE * (count as u64 + 2),
@@ -42,12 +42,12 @@ impl Procedures {
     }
 
     /// Whether the last plan gets probes. They would delay the first run of another procedure.
-    pub fn is_probed(&self, choice: &Choice) -> bool {
+    pub(super) fn is_probed(&self, choice: &Choice) -> bool {
         self.made >= count_of(choice)
     }
 
     /// `None` if the cluster has no such work.
-    pub fn plan(&mut self, choice: &Choice, draw: &mut Draw) -> Option<Plan> {
+    pub(super) fn plan(&mut self, choice: &Choice, draw: &mut Draw) -> Option<Plan> {
         let (index, scenario) = scenario_of(choice)?;
         let procedures = Procedure::of(scenario);
         let has = |fault| scenario.palette.faults.contains(&fault);

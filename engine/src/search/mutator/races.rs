@@ -24,7 +24,7 @@ const FUNCTIONS_MAX: usize = 10_000;
 /// After the first few, one in so many plans watches the threads. Holds lead to functions that no other run enters.
 const PLANS_PER_WATCH: u64 = 24;
 
-pub fn is_of_races(action: &Action) -> bool {
+pub(super) fn is_of_races(action: &Action) -> bool {
     matches!(action.what, ActionKind::HoldIn { .. } | ActionKind::WatchThreads {})
 }
 
@@ -55,7 +55,7 @@ pub(super) struct Races {
 }
 
 impl Races {
-    pub fn saw(&mut self, plan: &Plan, tally: &SiteTally) {
+    pub(super) fn saw(&mut self, plan: &Plan, tally: &SiteTally) {
         let seen = &tally.concurrency;
         self.has_sites |= !tally.visits.is_empty();
         self.has_company |= seen.has_company;
@@ -76,7 +76,7 @@ impl Races {
     }
 
     /// The share of these plans, where the others have about a hundred.
-    pub fn share(&self, has_clients: bool, has_test: bool) -> u64 {
+    pub(super) fn share(&self, has_clients: bool, has_test: bool) -> u64 {
         match (has_clients, self.has_sites) {
             // One thread does all the work.
             (true, _) if !self.known.values().any(|it| it.sighting.is_shared || it.sighting.overlaps) => 10,
@@ -90,7 +90,7 @@ impl Races {
     }
 
     /// `None` if no threads can race. `plain` is the work of a plain run.
-    pub fn plan(&mut self, choice: &Choice, plain: u64, draw: &mut Draw) -> Option<Plan> {
+    pub(super) fn plan(&mut self, choice: &Choice, plain: u64, draw: &mut Draw) -> Option<Plan> {
         // While the threads show nothing, each look comes twice as late as the one before.
         let earliest = if self.known.is_empty() { FIRST_RUNS << self.made.min(32) } else { 0 };
         if !self.has_company || self.runs < earliest {

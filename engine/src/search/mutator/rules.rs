@@ -15,7 +15,7 @@ use super::stage::Stage;
 const TRIGGERED: u64 = 65;
 
 /// One rule that keeps the leaders changing, one for each purpose of the cluster, and a few others.
-pub fn plan(stage: &Stage<'_>, draw: &mut Draw) -> Vec<Action> {
+pub(super) fn plan(stage: &Stage<'_>, draw: &mut Draw) -> Vec<Action> {
     let unseats = draw.pick(&[Fault::Crash, Fault::Partition, Fault::Partition, Fault::Cut, Fault::Clog]);
     let lying = if stage.config.cluster.byzantine > 0 { 70 } else { 0 };
     let changing = if stage.config.cluster.reconfigures() { 100 } else { 0 };
@@ -38,7 +38,7 @@ pub fn plan(stage: &Stage<'_>, draw: &mut Draw) -> Vec<Action> {
 }
 
 /// A rule with any fault, and those that fire with it.
-pub fn any(stage: &Stage<'_>, draw: &mut Draw) -> Vec<Action> {
+pub(super) fn any(stage: &Stage<'_>, draw: &mut Draw) -> Vec<Action> {
     stage.what(draw).map(|what| of(what, TRIGGERED, stage, draw)).unwrap_or_default()
 }
 

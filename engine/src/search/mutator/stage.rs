@@ -36,7 +36,7 @@ const OF_DEPLOYMENTS: [Trigger; 8] = [
 ];
 
 /// A scenario in the cluster of a plan.
-pub struct Stage<'a> {
+pub(super) struct Stage<'a> {
     scenario: Cow<'a, Scenario>,
     pub is_swarm: bool,
 }
@@ -51,29 +51,29 @@ impl Deref for Stage<'_> {
 
 impl<'a> Stage<'a> {
     /// With the scenario's own cluster.
-    pub fn whole(scenario: &'a Scenario) -> Self {
+    pub(super) fn whole(scenario: &'a Scenario) -> Self {
         Stage { scenario: Cow::Borrowed(scenario), is_swarm: false }
     }
 
     /// With that of a plan.
-    pub fn of(scenario: &'a Scenario, plan: &Plan) -> Self {
+    pub(super) fn of(scenario: &'a Scenario, plan: &Plan) -> Self {
         Stage { scenario: scenario_of(scenario, plan), is_swarm: scenario.is_swarm() }
     }
 
     /// This fault with random details, if it is allowed.
-    pub fn fault(&self, fault: Fault, draw: &mut Draw) -> Option<ActionKind> {
+    pub(super) fn fault(&self, fault: Fault, draw: &mut Draw) -> Option<ActionKind> {
         let is_listed = self.palette.faults.contains(&fault) || self.palette.system_faults.contains(&fault);
         is_listed.then(|| self.palette.random(fault, draw, &self.config))
     }
 
     /// A random fault; `None` only if nothing is allowed.
-    pub fn what(&self, draw: &mut Draw) -> Option<ActionKind> {
+    pub(super) fn what(&self, draw: &mut Draw) -> Option<ActionKind> {
         let family = (self.is_swarm && draw.chance(88)).then(|| draw.pick(&FAMILIES));
         family.and_then(|it| self.fault(draw.pick(it), draw)).or_else(|| self.palette.random_what(draw, &self.config))
     }
 
     /// The same at a random moment.
-    pub fn action(&self, draw: &mut Draw) -> Option<Action> {
+    pub(super) fn action(&self, draw: &mut Draw) -> Option<Action> {
         if roster_of(self).is_some()
             && draw.chance(EXACT)
             && let Some(action) = exact_fault(self, draw)
@@ -91,7 +91,7 @@ impl<'a> Stage<'a> {
     }
 
     /// A random observation to wait for.
-    pub fn trigger(&self, draw: &mut Draw) -> Trigger {
+    pub(super) fn trigger(&self, draw: &mut Draw) -> Trigger {
         if self.has_layout() {
             return draw.pick(&OF_DEPLOYMENTS);
         }

@@ -90,17 +90,17 @@ pub(super) struct Steps {
 }
 
 impl Steps {
-    pub fn are_used(&self) -> bool {
+    pub(super) fn are_used(&self) -> bool {
         !self.counters.is_empty()
     }
 
     /// The number of edges that servers have reached. Their words are the odd ones.
-    pub fn edges(&self) -> usize {
+    pub(super) fn edges(&self) -> usize {
         self.counters.iter().skip(1).step_by(2).filter(|hits| **hits > 0).count()
     }
 
     /// Takes in the engine's last run. Returns whether a branch of its plan would get the same steps.
-    pub fn learn(&mut self, (plan, has_own): (&[u8], bool), engine: &Engine, is_new_state: bool) -> bool {
+    pub(super) fn learn(&mut self, (plan, has_own): (&[u8], bool), engine: &Engine, is_new_state: bool) -> bool {
         let feed = engine.step_feed();
         let Some(steps) = feed.steps() else { return true };
         self.counters.resize(COUNTERS, 0);
@@ -155,7 +155,7 @@ impl Steps {
     }
 
     /// The plan of a run that is about its steps, if one is due: that of a discovery, or for servers one without faults.
-    pub fn plan(&self, draw: &mut Draw) -> Option<Plan> {
+    pub(super) fn plan(&self, draw: &mut Draw) -> Option<Plan> {
         let is_due = draw.chance(SHARES[usize::from(self.barren_runs > PATIENCE)]);
         let mut plan = open_ended(&self.rare(draw).filter(|_| is_due)?.plan);
         plan.actions.truncate(plan.actions.iter().position(is_branch).unwrap_or(usize::MAX));
@@ -167,7 +167,7 @@ impl Steps {
     }
 
     /// The input of a plan, with the steps that fit into `bytes_max`. Without any, the run draws them from its seed.
-    pub fn input(
+    pub(super) fn input(
         &mut self,
         bytes: &[u8],
         (choice, bytes_max): (&Choice, usize),

@@ -29,11 +29,11 @@ use Strategy::{
 
 impl Strategy {
     /// All of them. The one that is furthest below its share makes the next input (`budget.rs`).
-    pub const ALL: [Strategy; 13] =
+    pub(super) const ALL: [Strategy; 13] =
         [Classic, Risks, Procedure, Pair, Batch, Races, BareMajority, Random, Resume, Linger, Load, Preempt, Recovery];
 
     /// Its name for `vopr bench --without`.
-    pub fn name(self) -> &'static str {
+    pub(super) fn name(self) -> &'static str {
         match self {
             Random => "fresh",
             Resume => "continue",
@@ -48,7 +48,7 @@ impl Strategy {
     }
 
     /// Writes the next input, and returns its length. `None` if the strategy has nothing to try.
-    pub fn next(self, mutator: &mut Mutator, request: &mut Request<'_>, draw: &mut Draw) -> Option<usize> {
+    pub(super) fn next(self, mutator: &mut Mutator, request: &mut Request<'_>, draw: &mut Draw) -> Option<usize> {
         let plan = match self {
             Pair => mutator.pair(draw)?,
             Classic => mutator.next_classic(request.seed)?,

@@ -6,11 +6,11 @@ use sim::{ActionKind, Mark, Plan, When};
 use super::is_branch;
 
 /// Its name for `vopr bench --without`.
-pub const NAME: &str = "subject";
+pub(super) const NAME: &str = "subject";
 
 /// Gives the plan the script of its scenario, and moves what would be in the way of that script to the second half of the
 /// run. The part before a branch has to repeat another run, so it stays.
-pub fn keep(scenario: &Scenario, plan: &mut Plan, draw: &mut Draw) {
+pub(super) fn keep(scenario: &Scenario, plan: &mut Plan, draw: &mut Draw) {
     // The clients would stop before the requests that the marks count.
     plan.actions.retain(|action| action.what != ActionKind::Heal);
     let (branch, half) = (plan.actions.iter().rposition(is_branch), scenario.config.heal_at / 2);

@@ -46,7 +46,7 @@ impl Costly {
     }
 }
 
-pub fn is_costly(action: &Action) -> bool {
+pub(super) fn is_costly(action: &Action) -> bool {
     Costly::of(action).is_some() || is_of_races(action)
 }
 
@@ -64,19 +64,19 @@ pub(super) struct Traffic {
 
 impl Traffic {
     /// Takes in a run that has simulated so many events.
-    pub fn saw(&mut self, plan: &Plan, events: u64, timing: &Timing) {
+    pub(super) fn saw(&mut self, plan: &Plan, events: u64, timing: &Timing) {
         self.long_faults.saw(plan, events, timing);
         self.slow_recovery = self.slow_recovery.max(timing.slow_recovery);
         self.events += events;
     }
 
     /// How many times as costly as the last load the next one is.
-    pub fn growth(&self) -> u64 {
+    pub(super) fn growth(&self) -> u64 {
         if self.loads < GROWING { 2 } else { 1 }
     }
 
     /// A plan that restarts the servers, and then waits for their slow recovery.
-    pub fn recovery(&self, choice: &Choice, draw: &mut Draw) -> Option<Plan> {
+    pub(super) fn recovery(&self, choice: &Choice, draw: &mut Draw) -> Option<Plan> {
         let (seconds, begin) = (self.slow_recovery?, draw.between(FAILOVER / 2, 2 * FAILOVER));
         let nodes = scenarios::roster::nodes_of(&choice.scenarios()[0]);
         let kill = |id| at(begin, ActionKind::Restart { target: Target::Replica(ReplicaId(id)) });
@@ -89,7 +89,7 @@ impl Traffic {
     }
 
     /// A plan of this kind; `None` if the target admits none.
-    pub fn costly(&mut self, kind: Costly, choice: &Choice, draw: &mut Draw) -> Option<Plan> {
+    pub(super) fn costly(&mut self, kind: Costly, choice: &Choice, draw: &mut Draw) -> Option<Plan> {
         let first = &choice.scenarios()[0];
         let (nodes, bounds) = (first.config.cluster.replicas, roster_of(first)?.bounds);
         let node = Target::Replica(ReplicaId(draw.below(nodes.into()) as u8));
@@ -181,7 +181,7 @@ fn load(
 }
 
 /// Other traffic for a random plan, which costs little more than the usual one. Often there is none.
-pub fn varied(scenario: &Scenario, draw: &mut Draw) -> Vec<Action> {
+pub(super) fn varied(scenario: &Scenario, draw: &mut Draw) -> Vec<Action> {
     if scenario.file.is_some() || roster_of(scenario).is_none() {
         return Vec::new();
     }

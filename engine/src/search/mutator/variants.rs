@@ -21,10 +21,10 @@ const PRIOR: u64 = 4;
 pub(super) struct Kind(usize);
 
 impl Kind {
-    pub const FRESH: Kind = Kind(0);
+    pub(super) const FRESH: Kind = Kind(0);
 
     /// Not for [`Kind::FRESH`]. `before` is the step that the result will follow.
-    pub fn apply(self, mut step: InputStep, before: Option<&InputStep>, draw: &mut Draw) -> InputStep {
+    pub(super) fn apply(self, mut step: InputStep, before: Option<&InputStep>, draw: &mut Draw) -> InputStep {
         let (part, random) = ((self.0 - 1) / 2, InputStep::uniform(draw.below(u64::MAX), 0));
         let place = PARTS[part] + draw.below((PARTS[part + 1] - PARTS[part]) as u64) as usize;
         let (bytes, some) = (&mut step.bytes, place..STEP_BYTES.min(place + (1 << draw.below(3))));
@@ -46,7 +46,7 @@ pub(super) struct Yields {
 }
 
 impl Yields {
-    pub fn count(&mut self, kind: Kind, has_found: bool) {
+    pub(super) fn count(&mut self, kind: Kind, has_found: bool) {
         self.tries[kind.0] += 1;
         self.finds[kind.0] += u64::from(has_found);
         if self.finds.iter().sum::<u64>() > MEMORY {
@@ -55,7 +55,7 @@ impl Yields {
     }
 
     /// A kind's weight is the square of its rate of finds, relative to the mean.
-    pub fn pick(&self, draw: &mut Draw) -> Kind {
+    pub(super) fn pick(&self, draw: &mut Draw) -> Kind {
         let per_find = 1 + self.tries.iter().sum::<u64>() / (1 + self.finds.iter().sum::<u64>());
         let weight = |kind: usize| {
             let rate = 64 * (self.finds[kind] + PRIOR) * per_find / (self.tries[kind] + PRIOR * per_find);

@@ -42,13 +42,13 @@ pub(super) struct Directed<'a> {
 }
 
 impl<'a> Directed<'a> {
-    pub fn new(target: &'a Target, seed: u64) -> Self {
+    pub(super) fn new(target: &'a Target, seed: u64) -> Self {
         let (mutators, parents, current, is_branch, can_trace) = Default::default();
         Directed { target, mutators, parents, current, is_branch, can_trace, draw: Draw::new(seed, "directed") }
     }
 
     /// Takes in the runs of an input.
-    pub fn saw(&mut self, target: &'a Target, input: &[u8], [before, now]: &[Answer; 2]) {
+    pub(super) fn saw(&mut self, target: &'a Target, input: &[u8], [before, now]: &[Answer; 2]) {
         self.can_trace |= before.course.is_some();
         self.charge(target, now.judged.events);
         if before.judged.digest != now.judged.digest && !self.is_branch && !matches!(now.judged.ended, Ended::Died(_)) {
@@ -59,29 +59,29 @@ impl<'a> Directed<'a> {
     }
 
     /// Takes in the length of the last input's run.
-    pub fn charge(&mut self, target: &Target, events: u64) {
+    pub(super) fn charge(&mut self, target: &Target, events: u64) {
         match self.current {
             Some((parent, ..)) => self.parents[parent].spent += events,
             None => self.mutators.get_mut(&*target.name).into_iter().for_each(|it| it.saw_length(events)),
         }
     }
 
-    pub fn has_parents(&self) -> bool {
+    pub(super) fn has_parents(&self) -> bool {
         !self.parents.is_empty()
     }
 
     /// Whether the last input repeats the difference of its parent.
-    pub fn is_branch(&self) -> bool {
+    pub(super) fn is_branch(&self) -> bool {
         self.is_branch
     }
 
     /// Whether the last input came from a parent.
-    pub fn is_following(&self) -> bool {
+    pub(super) fn is_following(&self) -> bool {
         self.current.is_some()
     }
 
     /// The next input. With `follows`, it comes from a parent if there is one.
-    pub fn next(&mut self, builds: &mut Builds<'_>, follows: bool) -> Result<(&'a Target, Vec<u8>), Error> {
+    pub(super) fn next(&mut self, builds: &mut Builds<'_>, follows: bool) -> Result<(&'a Target, Vec<u8>), Error> {
         self.current = match self.current {
             Some((parent, moment, left @ 1..)) => Some((parent, moment, left - 1)),
             _ if follows && self.has_parents() => {

@@ -23,7 +23,7 @@ pub(super) struct Setback {
 
 impl Setback {
     /// The setback that these runs of a case show. A run that fails only now is examined for its cause instead.
-    pub fn of(case: &Case, origin: &Origin, runs: &[Answer; 2]) -> Option<Self> {
+    pub(super) fn of(case: &Case, origin: &Origin, runs: &[Answer; 2]) -> Option<Self> {
         let [before, now] = comparable(runs)?;
         let fails_only_now = runs[0].judged.is_clean && runs[1].judged.failed();
         (is_far_less(now, before) && !fails_only_now).then(|| Setback {

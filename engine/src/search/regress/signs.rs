@@ -16,23 +16,23 @@ pub(super) const BATCHES_MAX: u64 = 8;
 pub(super) struct Signs(pub u64, pub u64);
 
 impl Signs {
-    pub fn add(&mut self, worse: bool, better: bool) {
+    pub(super) fn add(&mut self, worse: bool, better: bool) {
         *self = Signs(self.0 + u64::from(worse), self.1 + u64::from(better));
     }
 
     /// The same cases, seen from the other build.
-    pub fn reversed(self) -> Self {
+    pub(super) fn reversed(self) -> Self {
         Signs(self.1, self.0)
     }
 
     /// Whether the first number is larger than chance explains: a sign test, which is the exact form of the test of `McNemar`.
-    pub fn is_significant(self) -> bool {
+    pub(super) fn is_significant(self) -> bool {
         let Signs(worse, better) = self;
         worse > better && Binomial::new(0.5, worse + better).is_ok_and(|coin| coin.sf(worse - 1) < CHANCE_MAX)
     }
 
     /// Whether more cases could make the difference significant.
-    pub fn is_promising(self) -> bool {
+    pub(super) fn is_promising(self) -> bool {
         self.0 > 2 * self.1
     }
 }

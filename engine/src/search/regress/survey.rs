@@ -40,7 +40,7 @@ pub(super) struct Flip {
 
 impl Flip {
     /// Whether the change may only have uncovered this failure: the earlier build had failed or stalled before.
-    pub fn is_unmasked(&self, builds: &Builds<'_>) -> bool {
+    pub(super) fn is_unmasked(&self, builds: &Builds<'_>) -> bool {
         let [before, now] = &self.first;
         let is_same_step = wrong_at(before).is_some() && wrong_at(before) == wrong_at(now);
         // One step can break two rules, and only the first is reported.
@@ -111,7 +111,11 @@ pub(super) struct Survey {
 }
 
 impl Survey {
-    pub fn of(regress: &Regress<'_>, builds: &mut Builds<'_>, progress: &mut dyn FnMut(&str)) -> Result<Self, Error> {
+    pub(super) fn of(
+        regress: &Regress<'_>,
+        builds: &mut Builds<'_>,
+        progress: &mut dyn FnMut(&str),
+    ) -> Result<Self, Error> {
         let mut survey = Survey { older: regress.known.clone(), ..Survey::default() };
         let exploration = Exploration::new(regress.system, regress.seed);
         for scenario in &regress.scenarios {
@@ -231,13 +235,13 @@ impl Survey {
     }
 
     /// Whether significantly more random runs get further in the build of this side than in the other.
-    pub fn gets_further(&self, side: Side) -> bool {
+    pub(super) fn gets_further(&self, side: Side) -> bool {
         side.first(&[self.at_random, self.at_random.reversed()]).0.is_significant()
     }
 
     /// If random runs of this build end so significantly more often while those of the earlier build are still correct: how many
     /// do, and how many the other way round.
-    pub fn sooner(&self, ended: &Ended) -> Option<Signs> {
+    pub(super) fn sooner(&self, ended: &Ended) -> Option<Signs> {
         let signs = *self.at_random_by_end.get(ended)?;
         (signs.is_significant() && self.at_random.is_significant()).then_some(signs)
     }

@@ -20,7 +20,7 @@ const OF_A_ROUND: usize = 256;
 const BYTES_MAX: u64 = 256 << 20;
 
 /// Reads the finding of this name, and checks that the name fits its content. `Unreadable` says why it is skipped.
-pub fn read(store: &Store, name: &str) -> io::Result<Got> {
+pub(super) fn read(store: &Store, name: &str) -> io::Result<Got> {
     let got = store.get(&format!("{FINDINGS}/{name}"), FILE_BYTES_MAX as u64)?;
     let Got::Bytes(bytes) = &got else { return Ok(got) };
     Ok(match Failure::decode(bytes).map(|kmb| layout::findings_of(&kmb)) {
@@ -41,7 +41,7 @@ struct Own {
 }
 
 /// The findings of a campaign and of the store.
-pub struct Findings {
+pub(super) struct Findings {
     directory: PathBuf,
     group: String,
     /// By their names in the store.
@@ -59,13 +59,13 @@ pub struct Findings {
 
 impl Findings {
     /// For a campaign of this group in this data directory.
-    pub fn new(directory: PathBuf, group: String) -> Self {
+    pub(super) fn new(directory: PathBuf, group: String) -> Self {
         let (own, saved, unsent, read) = Default::default();
         Findings { directory, group, own, saved, unsent, read, bytes_read: 0, tally: (0, 0) }
     }
 
     /// Notes a file that the log names. `is_new`: this campaign saved it.
-    pub fn add(&mut self, file: &Path, is_new: bool) {
+    pub(super) fn add(&mut self, file: &Path, is_new: bool) {
         // The log may contain any path, so the file is looked up in the data directory only.
         let file = self.directory.join(file.file_name().unwrap_or_default());
         let Ok(kmb) = Failure::read_stored(&file) else { return };
@@ -80,17 +80,17 @@ impl Findings {
     }
 
     /// The number of findings that the store may lack.
-    pub fn unsent(&self) -> usize {
+    pub(super) fn unsent(&self) -> usize {
         self.unsent.len()
     }
 
     /// Whether this campaign has saved a finding.
-    pub fn has_saved(&self) -> bool {
+    pub(super) fn has_saved(&self) -> bool {
         !self.saved.is_empty()
     }
 
     /// Receives what is new in the store, and sends what it lacks.
-    pub fn exchange(&mut self, store: &Store, skipped: &mut Skipped) -> io::Result<()> {
+    pub(super) fn exchange(&mut self, store: &Store, skipped: &mut Skipped) -> io::Result<()> {
         let mut listed = store.list(FINDINGS, FILES_MAX)?;
         if listed.len() == FILES_MAX {
             skipped.add(FINDINGS, "*", &format!("all after the first {FILES_MAX}"));

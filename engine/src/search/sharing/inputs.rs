@@ -23,9 +23,9 @@ use crate::search::sharing::store::{Got, Store};
 use crate::stored::packed::Packed;
 
 /// The number of packs from one base to the next.
-pub const BASE_EVERY: u64 = 64;
+pub(super) const BASE_EVERY: u64 = 64;
 /// The runs of a worker for each input that is sent or received.
-pub const RUNS_OF_AN_INPUT: usize = 40;
+pub(super) const RUNS_OF_AN_INPUT: usize = 40;
 /// While inputs have to wait, no smaller pack is sent: each costs every campaign a request.
 const PACK_INPUTS_MIN: usize = 16;
 /// A campaign may send while this many packs have come since it read. More would let the same states be sent more often.
@@ -67,7 +67,7 @@ struct Place {
 
 /// What a campaign has exchanged.
 #[derive(Clone, Copy, Default)]
-pub struct Tally {
+pub(super) struct Tally {
     /// The inputs that it sent.
     pub sent: usize,
     /// Those that it received.
@@ -77,7 +77,7 @@ pub struct Tally {
 }
 
 /// The exchange of one target.
-pub struct Exchange {
+pub(super) struct Exchange {
     /// Its folder in the store.
     folder: String,
     /// The folder in which the worker looks for batches.
@@ -101,7 +101,7 @@ pub struct Exchange {
 
 impl Exchange {
     /// An exchange that has read nothing.
-    pub fn new(folder: String, inbox: PathBuf) -> Self {
+    pub(super) fn new(folder: String, inbox: PathBuf) -> Self {
         Exchange {
             folder,
             inbox,
@@ -118,7 +118,7 @@ impl Exchange {
     }
 
     /// Takes in what a worker has learned. Returns true if it has run the batch, so that the round can go on.
-    pub fn hear(&mut self, news: News) -> bool {
+    pub(super) fn hear(&mut self, news: News) -> bool {
         self.credit += news.runs;
         news.arrived.into_iter().for_each(|reach| self.ledger.store(reach));
         news.own.into_iter().for_each(|reach| self.ledger.offer(reach));
@@ -137,13 +137,13 @@ impl Exchange {
     }
 
     /// Begins a round.
-    pub fn begin_round(&mut self) {
+    pub(super) fn begin_round(&mut self) {
         self.batches_of_round = 0;
     }
 
     /// Goes on with the round: hands the worker what it has not run, or else sends. `before_batch` is called before the
     /// worker gets inputs.
-    pub fn go_on(
+    pub(super) fn go_on(
         &mut self,
         store: &Store,
         skipped: &mut Skipped,
@@ -176,7 +176,7 @@ impl Exchange {
     }
 
     /// Sends all that is due, without a worker. A campaign that is far behind keeps it, since the store probably has those states.
-    pub fn last_round(&mut self, store: &Store, skipped: &mut Skipped) -> io::Result<()> {
+    pub(super) fn last_round(&mut self, store: &Store, skipped: &mut Skipped) -> io::Result<()> {
         if self.unsent() == 0 {
             return Ok(());
         }
@@ -186,7 +186,7 @@ impl Exchange {
     }
 
     /// The number of inputs that are due.
-    pub fn unsent(&mut self) -> usize {
+    pub(super) fn unsent(&mut self) -> usize {
         self.ledger.due().len()
     }
 

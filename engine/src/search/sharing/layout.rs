@@ -10,17 +10,17 @@ use crate::stored::kmb::Failure;
 use crate::stored::packed::is_plain_name;
 
 /// The folder of all objects. Its number is the version of the layout.
-pub const ROOT: &str = "vopr-1";
+pub(super) const ROOT: &str = "vopr-1";
 /// The object with which a campaign tests the store.
-pub const PROBE: &str = "vopr-1/probe";
+pub(super) const PROBE: &str = "vopr-1/probe";
 /// The object that names the first cluster of servers. That one has the group of its system.
-pub const FIRST_CLUSTER: &str = "vopr-1/first-cluster";
+pub(super) const FIRST_CLUSTER: &str = "vopr-1/first-cluster";
 /// The folder of findings.
-pub const FINDINGS: &str = "vopr-1/findings";
+pub(super) const FINDINGS: &str = "vopr-1/findings";
 /// The folder of logs.
-pub const LOGS: &str = "vopr-1/logs";
+pub(super) const LOGS: &str = "vopr-1/logs";
 /// The ending of a minimized finding.
-pub const MINIMIZED: &str = ".min.kmb";
+pub(super) const MINIMIZED: &str = ".min.kmb";
 
 fn digits(text: &str) -> String {
     blake3::hash(text.as_bytes()).to_hex()[..12].to_string()
@@ -34,7 +34,7 @@ fn label(name: &str, more: &str) -> String {
 }
 
 /// The name of all that is about this system with these planted bugs. `cluster` is the path of a further cluster.
-pub fn group(system: &str, bugs: &[String], cluster: Option<&str>) -> String {
+pub(super) fn group(system: &str, bugs: &[String], cluster: Option<&str>) -> String {
     let mut bugs = bugs.to_vec();
     bugs.sort();
     bugs.dedup();
@@ -48,52 +48,52 @@ pub fn group(system: &str, bugs: &[String], cluster: Option<&str>) -> String {
 }
 
 /// The folders of a target's inputs and of its seats. `scenario_file` is the text of the file that the target is read from.
-pub fn folders(group: &str, target: &Target, scenario_file: &str) -> [String; 2] {
+pub(super) fn folders(group: &str, target: &Target, scenario_file: &str) -> [String; 2] {
     ["inputs", "seats"].map(|kind| format!("{ROOT}/{kind}/{group}/{}", label(&target.name, scenario_file)))
 }
 
 /// The name of the finding of this cause.
-pub fn finding(group: &str, cause_id: &str) -> String {
+pub(super) fn finding(group: &str, cause_id: &str) -> String {
     format!("{group}-{cause_id}.kmb")
 }
 
 /// The name that a file has in a store, if its cluster is the first one there, and if it is a further one. Deaths have
 /// no cause, so one of each scenario is kept.
-pub fn findings_of(kmb: &Failure) -> [String; 2] {
+pub(super) fn findings_of(kmb: &Failure) -> [String; 2] {
     let id = kmb.cause().map_or_else(|| format!("died-{}", digits(&kmb.case.scenario)), |cause| cause.id());
     let cluster = kmb.cluster.as_ref().map(|it| &*it.id.file);
     [None, cluster].map(|cluster| finding(&group(&kmb.case.system, &kmb.case.bugs, cluster), &id))
 }
 
 /// The name of the minimized finding beside this one.
-pub fn minimized(finding: &str) -> String {
+pub(super) fn minimized(finding: &str) -> String {
     format!("{}{MINIMIZED}", finding.trim_end_matches(".kmb"))
 }
 
 /// The name that a finding of the store has in a data directory.
-pub fn received(finding: &str) -> String {
+pub(super) fn received(finding: &str) -> String {
     format!("fleet-{finding}")
 }
 
 /// Whether a finding could have this name.
-pub fn is_finding(name: &str) -> bool {
+pub(super) fn is_finding(name: &str) -> bool {
     is_plain_name(name) && name.strip_suffix(".kmb").is_some()
 }
 
 /// A name for the log of a campaign. Campaigns of one name do not replace each other's logs.
-pub fn fresh_log(campaign: &str) -> String {
+pub(super) fn fresh_log(campaign: &str) -> String {
     format!("{:016x}-{campaign}.jsonl", crate::cases::seeds::fresh())
 }
 
 /// The campaign whose log has this name.
-pub fn campaign_of(log: &str) -> Option<String> {
+pub(super) fn campaign_of(log: &str) -> Option<String> {
     let (random, campaign) = log.strip_suffix(".jsonl")?.split_once('-')?;
     parse_name(campaign).ok().filter(|_| random.len() == 16 && random.bytes().all(|byte| byte.is_ascii_hexdigit()))
 }
 
 /// An object in the folder of a target's inputs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Inputs {
+pub(super) enum Inputs {
     /// What one campaign added in one round.
     Pack(u64),
     /// What is worth keeping of all packs up to this one.
@@ -102,7 +102,7 @@ pub enum Inputs {
 
 impl Inputs {
     /// Its name.
-    pub fn name(self) -> String {
+    pub(super) fn name(self) -> String {
         match self {
             Inputs::Pack(number) => format!("{number:010}.corpus"),
             Inputs::Base(number) => format!("{number:010}.base.corpus"),
@@ -110,7 +110,7 @@ impl Inputs {
     }
 
     /// The object of this name.
-    pub fn parse(name: &str) -> Option<Self> {
+    pub(super) fn parse(name: &str) -> Option<Self> {
         // The bound leaves room for sums.
         let number = name.split('.').next()?.parse().ok().filter(|number| (1..1 << 62).contains(number))?;
         [Inputs::Pack(number), Inputs::Base(number)].into_iter().find(|object| object.name() == name)
@@ -119,7 +119,7 @@ impl Inputs {
 
 /// An object which says that a campaign works on a target.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Seat {
+pub(super) struct Seat {
     /// Tells campaigns apart, and orders them.
     pub random: u64,
     /// The campaign's workers.
@@ -130,12 +130,12 @@ pub struct Seat {
 
 impl Seat {
     /// Its name.
-    pub fn name(self) -> String {
+    pub(super) fn name(self) -> String {
         format!("{:016x}-{}-{}", self.random, self.jobs, self.every)
     }
 
     /// The seat of this name.
-    pub fn parse(name: &str) -> Option<Self> {
+    pub(super) fn parse(name: &str) -> Option<Self> {
         let mut numbers = name.split('-');
         let random = u64::from_str_radix(numbers.next()?, 16).ok()?;
         let seat = Seat { random, jobs: numbers.next()?.parse().ok()?, every: numbers.next()?.parse().ok()? };

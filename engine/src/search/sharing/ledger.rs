@@ -12,7 +12,7 @@ use crate::stored::packed::Packed;
 
 /// The ledger of one target.
 #[derive(Default)]
-pub struct Ledger {
+pub(super) struct Ledger {
     /// The slots that the store's inputs reach, and inputs that reach them all, by their hashes.
     stored: Slots,
     kept: BTreeMap<String, Reach>,
@@ -28,14 +28,14 @@ fn adds(slots: &mut Slots, reach: &Reach) -> bool {
 
 impl Ledger {
     /// Notes an input of this campaign.
-    pub fn offer(&mut self, reach: Reach) {
+    pub(super) fn offer(&mut self, reach: Reach) {
         if adds(&mut self.offered, &reach) {
             self.own.push(reach);
         }
     }
 
     /// Notes an input that is in the store.
-    pub fn store(&mut self, reach: Reach) {
+    pub(super) fn store(&mut self, reach: Reach) {
         if adds(&mut self.stored, &reach) {
             let empty = Reach { input: reach.input, slots: Vec::new() };
             self.kept.entry(hash_name(&empty.input)).or_insert(empty).slots.extend(reach.slots);
@@ -43,12 +43,12 @@ impl Ledger {
     }
 
     /// Whether the input of this hash is known to be in the store.
-    pub fn has(&self, hash: &str) -> bool {
+    pub(super) fn has(&self, hash: &str) -> bool {
         self.kept.contains_key(hash)
     }
 
     /// The own inputs that reach a state which the store lacks, those with most such states first.
-    pub fn due(&mut self) -> &[Reach] {
+    pub(super) fn due(&mut self) -> &[Reach] {
         let missing = |reach: &Reach| reach.slots.iter().filter(|slot| !self.stored.has(**slot)).count();
         self.own.retain(|reach| missing(reach) > 0);
         self.own.sort_by_cached_key(|reach| std::cmp::Reverse(missing(reach)));
@@ -56,7 +56,7 @@ impl Ledger {
     }
 
     /// Notes that the first `count` of those that are due were sent.
-    pub fn sent(&mut self, count: usize) {
+    pub(super) fn sent(&mut self, count: usize) {
         let rest = self.own.split_off(count);
         for reach in std::mem::replace(&mut self.own, rest) {
             self.store(reach);
@@ -64,12 +64,12 @@ impl Ledger {
     }
 
     /// Inputs that reach all states of the store.
-    pub fn base(&self) -> Packed {
+    pub(super) fn base(&self) -> Packed {
         Packed { inputs: self.kept.iter().map(|(hash, reach)| (hash.clone(), reach.input.clone())).collect() }
     }
 
     /// The store has lost its inputs, so all are due again.
-    pub fn forget_store(&mut self) {
+    pub(super) fn forget_store(&mut self) {
         self.stored = Slots::default();
         self.own.extend(std::mem::take(&mut self.kept).into_values());
     }

@@ -24,7 +24,7 @@ const TICK: Duration = Duration::from_millis(100);
 const LETTERS_MAX: usize = 600;
 
 /// What a campaign tells the thread. The thread drops a sender when it has done what was asked.
-pub enum Event {
+pub(super) enum Event {
     /// The turn of this target begins.
     Turn(usize, Sender<()>),
     /// A worker of this target has news.
@@ -36,13 +36,13 @@ pub enum Event {
 }
 
 /// An error of a store in one line that is safe to print.
-pub fn words(error: &io::Error) -> String {
+pub(super) fn words(error: &io::Error) -> String {
     let line = error.to_string().split_whitespace().collect::<Vec<_>>().join(" ");
     text::printable(&line.chars().take(LETTERS_MAX).collect::<String>())
 }
 
 /// The state of the thread.
-pub struct Rounds {
+pub(super) struct Rounds {
     pub store: Store,
     pub every: Duration,
     /// One for each target.
@@ -62,7 +62,7 @@ pub struct Rounds {
 
 impl Rounds {
     /// Works until the campaign leaves. `directory` is its data directory.
-    pub fn run(mut self, directory: &Path, events: &Receiver<Event>) {
+    pub(super) fn run(mut self, directory: &Path, events: &Receiver<Event>) {
         for line in campaign_log::read(directory).into_iter().flatten() {
             if let Some(file) = file_of(&line.record) {
                 self.findings.add(file, false);
@@ -152,7 +152,7 @@ impl Rounds {
     }
 
     /// Tells of skipped objects, and once that the store is away. Only a whole round shows that it is back.
-    pub fn conclude(&mut self, result: io::Result<()>, is_whole: bool) {
+    pub(super) fn conclude(&mut self, result: io::Result<()>, is_whole: bool) {
         let url = self.store.url();
         let change = match result {
             Err(error) if !self.is_away => Some(format!(

@@ -16,7 +16,7 @@ use crate::search::sharing::skipped::Skipped;
 use crate::search::sharing::store::Store;
 
 /// Further campaigns take no seat and a random part, so a listing stays short in a fleet of any size.
-pub const SEATS_MAX: usize = 16;
+pub(super) const SEATS_MAX: usize = 16;
 /// The number of objects that are listed.
 const LISTED_MAX: usize = 4 * SEATS_MAX;
 /// A seat is given up if it was not renewed for so many rounds and seconds. The seconds are for slow stores and unequal clocks.
@@ -24,7 +24,7 @@ const ROUNDS_MAX: u64 = 2;
 const SECONDS_MORE: u64 = 30;
 
 /// A campaign's seat among the others.
-pub struct Seats {
+pub(super) struct Seats {
     own: Seat,
     /// The folder of each target's seats.
     folders: Vec<String>,
@@ -37,14 +37,14 @@ pub struct Seats {
 
 impl Seats {
     /// For a campaign with so many workers and a round `every` so often.
-    pub fn new(jobs: usize, every: Duration, folders: Vec<String>, file: PathBuf) -> Self {
+    pub(super) fn new(jobs: usize, every: Duration, folders: Vec<String>, file: PathBuf) -> Self {
         let jobs = NonZeroU16::new(jobs.try_into().unwrap_or(u16::MAX)).unwrap_or(NonZeroU16::MIN);
         let own = Seat { random: seeds::fresh(), jobs, every: every.as_secs().try_into().unwrap_or(u16::MAX) };
         Seats { own, folders, taken: None, file, focus: Focus::default() }
     }
 
     /// Renews the seat at a target, and tells the workers their focus. Without the store, that is the whole search.
-    pub fn round(&mut self, target: usize, store: &Store, skipped: &mut Skipped) -> io::Result<()> {
+    pub(super) fn round(&mut self, target: usize, store: &Store, skipped: &mut Skipped) -> io::Result<()> {
         let renewed = self.renew(target, store, skipped);
         let focus = renewed.as_ref().cloned().unwrap_or_default();
         if focus != self.focus {
@@ -56,7 +56,7 @@ impl Seats {
     }
 
     /// Gives up the seat. If that fails, it expires.
-    pub fn leave(&mut self, store: &Store) {
+    pub(super) fn leave(&mut self, store: &Store) {
         if let Some(target) = self.taken.take() {
             let _ = store.delete(&self.key(target, self.own));
         }

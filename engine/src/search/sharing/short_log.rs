@@ -14,7 +14,7 @@ use crate::search::sharing::layout::{self, LOGS};
 use crate::search::sharing::store::Store;
 
 /// No log in a store is larger.
-pub const BYTES_MAX: u64 = 4 << 20;
+pub(super) const BYTES_MAX: u64 = 4 << 20;
 /// The number of earlier lines of progress that are kept for a target.
 const POINTS_MAX: usize = 32;
 /// The number of findings and deaths that are listed.
@@ -50,7 +50,7 @@ impl Series {
 }
 
 /// The log of this campaign.
-pub struct ShortLog {
+pub(super) struct ShortLog {
     name: String,
     unsent: PathBuf,
     every: Duration,
@@ -63,13 +63,13 @@ pub struct ShortLog {
 
 impl ShortLog {
     /// The empty log of a campaign that has a round `every` so often.
-    pub fn new(campaign: &str, directory: &Path, every: Duration) -> Self {
+    pub(super) fn new(campaign: &str, directory: &Path, every: Duration) -> Self {
         let (name, unsent) = (layout::fresh_log(campaign), directory.join("unsent"));
         ShortLog { name, unsent, every, events: Vec::new(), event_count: 0, progress: BTreeMap::new(), is_sent: true }
     }
 
     /// Adds a line of the campaign's log. `written` is its text, which may have more fields.
-    pub fn add(&mut self, mut line: Counted, written: &[u8]) {
+    pub(super) fn add(&mut self, mut line: Counted, written: &[u8]) {
         self.is_sent = false;
         match &line.line.record {
             Record::Started(_) => {
@@ -86,7 +86,7 @@ impl ShortLog {
     }
 
     /// The content of the object.
-    pub fn bytes(&self) -> Vec<u8> {
+    pub(super) fn bytes(&self) -> Vec<u8> {
         let mut bytes = self.events.clone();
         let lines = self.progress.values().flat_map(|series| series.points.iter().chain(&series.latest));
         lines.for_each(|line| line.append_to(&mut bytes));
@@ -94,7 +94,7 @@ impl ShortLog {
     }
 
     /// Keeps the log for a later campaign. If that fails, only the data directory's own log has it.
-    pub fn keep(&self) {
+    pub(super) fn keep(&self) {
         if !self.is_sent {
             let _ = fs::create_dir_all(&self.unsent)
                 .and_then(|()| files::write(&self.unsent.join(&self.name), Existing::Own, &self.bytes()));
@@ -102,7 +102,7 @@ impl ShortLog {
     }
 
     /// Sends the log if it has changed, and those that earlier campaigns kept.
-    pub fn send(&mut self, store: &Store) -> io::Result<()> {
+    pub(super) fn send(&mut self, store: &Store) -> io::Result<()> {
         if !self.is_sent {
             store.put(&format!("{LOGS}/{}", self.name), &self.bytes())?;
             self.is_sent = true;

@@ -14,14 +14,14 @@ const LETTERS_MAX: usize = 200;
 
 /// The objects that were skipped.
 #[derive(Default)]
-pub struct Skipped {
+pub(super) struct Skipped {
     keys: BTreeSet<String>,
     untold: Vec<String>,
 }
 
 impl Skipped {
     /// Notes that an object of a folder is skipped, and why.
-    pub fn add(&mut self, folder: &str, name: &str, why: &str) {
+    pub(super) fn add(&mut self, folder: &str, name: &str, why: &str) {
         if self.keys.len() >= REMEMBERED_MAX {
             self.keys.clear();
         }
@@ -33,12 +33,12 @@ impl Skipped {
     }
 
     /// Notes an object whose name is not of the layout.
-    pub fn add_foreign(&mut self, folder: &str, name: &str) {
+    pub(super) fn add_foreign(&mut self, folder: &str, name: &str) {
         self.add(folder, name, "no name that vopr gives");
     }
 
     /// One warning about those that were skipped since the last call.
-    pub fn warning(&mut self, url: &str) -> Option<String> {
+    pub(super) fn warning(&mut self, url: &str) -> Option<String> {
         let untold = Some(std::mem::take(&mut self.untold)).filter(|untold| !untold.is_empty())?;
         let (named, others) = untold.split_at(untold.len().min(NAMED_MAX));
         let more = if others.is_empty() { String::new() } else { format!(" and {} more", others.len()) };

@@ -247,7 +247,7 @@ pub(crate) struct Identity {
 }
 
 impl Identity {
-    pub fn of(system: &SystemEntry, case: &Case) -> Option<Identity> {
+    pub(crate) fn of(system: &SystemEntry, case: &Case) -> Option<Identity> {
         let description = system.description()?;
         let facts = description.facts(&Case { actions: Vec::new(), ..case.clone() }, None);
         let file = system_file::named()?.canonicalize().ok()?;

@@ -49,7 +49,7 @@ impl Admin {
     }
 
     /// The command with this name.
-    pub fn command(&self, name: Label) -> Option<&(String, Command)> {
+    pub(crate) fn command(&self, name: Label) -> Option<&(String, Command)> {
         self.custom.iter().find(|(own, _)| Label::of(own) == name)
     }
 }

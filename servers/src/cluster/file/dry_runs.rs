@@ -40,11 +40,11 @@ type Passed = ([Option<DryRun>; 2], [Option<u8>; 2], Option<Result<Work, ()>>, [
 
 impl DryRuns {
     /// For the commands of `[admin]` that have had their dry run, whether they succeed again and again on each node.
-    pub fn repeatable(&self) -> MutexGuard<'_, BTreeMap<&'static str, bool>> {
+    pub(crate) fn repeatable(&self) -> MutexGuard<'_, BTreeMap<&'static str, bool>> {
         self.repeatable.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    pub fn encoded(&self) -> Vec<u8> {
+    pub(crate) fn encoded(&self) -> Vec<u8> {
         let first = self.first.each_ref().map(|it| it.get()?.clone().ok());
         let speeds = self.speeds.each_ref().map(|it| it.get().copied());
         let habits = self.habits.each_ref().map(|it| it.get().copied());
@@ -53,7 +53,7 @@ impl DryRuns {
     }
 
     /// What the bytes lack is rehearsed when a run needs it.
-    pub fn adopt(&self, encoded: &[u8]) {
+    pub(crate) fn adopt(&self, encoded: &[u8]) {
         fn fill<T>((own, value): (&OnceLock<T>, Option<T>)) {
             if let Some(value) = value {
                 own.get_or_init(|| value);

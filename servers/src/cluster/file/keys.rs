@@ -187,7 +187,7 @@ fn upgrade_stage(own: &Role, roles: &[Role]) -> Result<usize, String> {
 
 impl Keys {
     /// Reads the text of a file. Returns its roles in the order of the text.
-    pub fn parse(text: &str) -> Result<(Keys, Vec<Role>), String> {
+    pub(crate) fn parse(text: &str) -> Result<(Keys, Vec<Role>), String> {
         let mut keys: Keys = toml::from_str(text).map_err(|error| {
             let line = line_of(text, error.span().map_or(0, |span| span.start));
             format!("line {line}: {}", error.message().replace('\n', " "))
@@ -230,21 +230,21 @@ impl Keys {
     }
 
     /// Whether a driver, a test or templates have a machine behind the nodes.
-    pub fn has_driver(&self) -> bool {
+    pub(crate) fn has_driver(&self) -> bool {
         self.driver.is_some() || self.templates.is_some()
     }
 
     /// Whether a test or templates fail by their exit codes.
-    pub fn has_test(&self) -> bool {
+    pub(crate) fn has_test(&self) -> bool {
         self.is_test || self.templates.is_some()
     }
 
     /// Whether vopr sends the requests of a workload.
-    pub fn has_clients(&self) -> bool {
+    pub(crate) fn has_clients(&self) -> bool {
         !self.has_driver() && !self.is_alone
     }
 
-    pub fn steers_by(&self, source: Source) -> bool {
+    pub(crate) fn steers_by(&self, source: Source) -> bool {
         self.signals.as_ref().is_none_or(|signals| signals.contains(&source))
     }
 

@@ -37,7 +37,7 @@ const NEVER: [Fault; 5] = [Fault::Lie, Fault::Twins, Fault::Garbling, Fault::Sta
 
 impl Cluster {
     /// What scenarios have to know of the cluster.
-    pub fn layout(&self) -> &Layout {
+    pub(crate) fn layout(&self) -> &Layout {
         &self.layout
     }
 
@@ -152,7 +152,7 @@ impl Cluster {
     }
 
     /// The words for an action of an earlier release that means something else for servers than for other systems.
-    pub fn describe(&self, what: &ActionKind) -> Option<String> {
+    pub(crate) fn describe(&self, what: &ActionKind) -> Option<String> {
         self.roster.named(what, self.usual_nodes()).map(|named| named.to_string())
     }
 }

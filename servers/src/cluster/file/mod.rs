@@ -67,7 +67,7 @@ pub(crate) struct Used {
 
 /// A cluster of servers, as its file describes it.
 #[derive(Debug)]
-pub struct Cluster {
+pub(super) struct Cluster {
     pub(crate) keys: Keys,
     /// In the order of their machines. A file without roles has one, with an empty name.
     roles: Vec<Role>,
@@ -97,7 +97,7 @@ impl Cluster {
     ///
     /// # Errors
     /// One line that says what is wrong.
-    pub fn parse(text: &str, file: &Path) -> Result<Cluster, String> {
+    pub(super) fn parse(text: &str, file: &Path) -> Result<Cluster, String> {
         let here = file.parent().and_then(Path::to_str).ok_or("the name of its folder is not UTF-8")?;
         let checked = Cluster::read(text, here.into()).and_then(|cluster| {
             cluster.commands().into_iter().try_for_each(|(command, place)| cluster.launch(command, place).map(drop))?;
@@ -275,7 +275,7 @@ impl Cluster {
     }
 
     /// The clients of the workload that the file names. A driver has none.
-    pub fn clients(&self) -> Clients {
+    pub(super) fn clients(&self) -> Clients {
         self.workload().expect("the workload was checked")
     }
 

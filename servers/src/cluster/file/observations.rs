@@ -26,7 +26,7 @@ pub(crate) struct Claim {
 }
 
 impl Patterns {
-    pub fn check(&self) -> Result<(), String> {
+    pub(crate) fn check(&self) -> Result<(), String> {
         let leads: &[&str] = if self.has_terms() { &["{term}"] } else { &[] };
         for (name, pattern, fields) in
             [("leads", &self.leads, leads), ("commits", &self.commits, &["{index}", "{entry}"])]
@@ -46,12 +46,12 @@ impl Patterns {
     }
 
     /// Whether a node that leads names its term. Otherwise two leaders cannot be compared.
-    pub fn has_terms(&self) -> bool {
+    pub(crate) fn has_terms(&self) -> bool {
         self.leads.as_ref().is_some_and(|leads| leads.contains("{term}"))
     }
 
     /// The claim to lead that a line makes, if any.
-    pub fn claim(&self, line: &str) -> Option<Claim> {
+    pub(crate) fn claim(&self, line: &str) -> Option<Claim> {
         let leads = self.leads.as_ref()?;
         if !self.has_terms() {
             return line.contains(leads).then_some(Claim { term: None });
@@ -61,12 +61,12 @@ impl Patterns {
     }
 
     /// The keys of the patterns that the file has.
-    pub fn stated(&self) -> impl Iterator<Item = &'static str> {
+    pub(crate) fn stated(&self) -> impl Iterator<Item = &'static str> {
         [self.leads.as_ref().map(|_| KEY_OF_LEADS), self.commits.as_ref().map(|_| KEY_OF_COMMITS)].into_iter().flatten()
     }
 
     /// What a line states, if anything, with the key of its pattern.
-    pub fn read(&self, line: &str) -> Option<(&'static str, Custom)> {
+    pub(crate) fn read(&self, line: &str) -> Option<(&'static str, Custom)> {
         if let Some(Claim { term }) = self.claim(line) {
             return Some((KEY_OF_LEADS, term.map_or(TAKES_THE_LEAD.with([]), |term| LEADS.with([term]))));
         }

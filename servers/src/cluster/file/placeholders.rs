@@ -17,7 +17,7 @@ pub(crate) struct Place {
 }
 
 impl Place {
-    pub fn of(id: u8, nodes: u8) -> Place {
+    pub(crate) fn of(id: u8, nodes: u8) -> Place {
         Place { id, nodes, target: None }
     }
 }

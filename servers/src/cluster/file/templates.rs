@@ -36,7 +36,7 @@ impl Prefix {
         PREFIXES.iter().find(|(text, _)| name.starts_with(text)).map(|(_, prefix)| *prefix)
     }
 
-    pub fn is_driver(self) -> bool {
+    pub(crate) fn is_driver(self) -> bool {
         matches!(self, Prefix::Parallel | Prefix::Serial | Prefix::Singleton)
     }
 }
@@ -56,12 +56,12 @@ pub(crate) struct TestCommand {
 pub(crate) struct Templates(pub Vec<TestCommand>);
 
 impl Templates {
-    pub fn names(&self) -> BTreeSet<&str> {
+    pub(crate) fn names(&self) -> BTreeSet<&str> {
         self.0.iter().map(|it| &*it.template).collect()
     }
 
     /// The symbolic links by which the driver's machine has its templates at their usual paths, too.
-    pub fn links(&self) -> BTreeSet<(String, &str)> {
+    pub(crate) fn links(&self) -> BTreeSet<(String, &str)> {
         let elsewhere = self.0.iter().filter(|it| it.node.is_none() && !it.folder.starts_with(USUAL));
         elsewhere.map(|it| (format!("{USUAL}/{}", it.template), &*it.folder)).collect()
     }

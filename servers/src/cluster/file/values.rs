@@ -45,14 +45,14 @@ pub(crate) struct Errors(Vec<Regex>);
 
 impl Errors {
     /// A file of an earlier release does not list the error of a lost neighbour, since no run had it.
-    pub fn has(&self, error: &str) -> bool {
+    pub(crate) fn has(&self, error: &str) -> bool {
         let has_no_route = ["no route to host", "ehostunreach", "host is unreachable"];
         self.0.iter().any(|pattern| pattern.is_match(error))
             || has_no_route.iter().any(|words| error.to_lowercase().contains(words))
     }
 
     /// Whether a pattern matches a failed assertion on purpose: it spells out a whole word, or all of its match.
-    pub fn has_assertion(&self, error: &str) -> bool {
+    pub(crate) fn has_assertion(&self, error: &str) -> bool {
         self.0.iter().any(|pattern| {
             pattern.find(error).is_some_and(|found| {
                 let is_spelled = |text: &str| text.len() > 2 && pattern.as_str().contains(text);
@@ -75,7 +75,7 @@ pub(crate) enum PowerLoss {
 }
 
 impl Command {
-    pub fn of(value: &Value) -> Result<Command, String> {
+    pub(crate) fn of(value: &Value) -> Result<Command, String> {
         let word = |value: &Value| match value {
             Value::String(word) if OPERATORS.contains(&&**word) => {
                 Err(format!("`{word}` in a list of words is only an argument; write the command as one string"))
@@ -97,12 +97,12 @@ impl Command {
     }
 
     /// Whether it is a script whose exit code hides the failure of any command but the last.
-    pub fn hides_failures(&self) -> bool {
+    pub(crate) fn hides_failures(&self) -> bool {
         (0..self.words.len()).any(|position| self.is_script(position) && shell::is_plain(&self.words[position]))
     }
 
     /// Whether the word at this position is the script of a shell.
-    pub fn is_script(&self, position: usize) -> bool {
+    pub(crate) fn is_script(&self, position: usize) -> bool {
         let [program, .., option] = &self.words[..position] else { return false };
         let is_shell = matches!(program.rsplit('/').next(), Some("sh" | "bash" | "dash"));
         is_shell && option.ends_with('c') && self.words[1].starts_with('-') && option.starts_with('-')

@@ -121,7 +121,7 @@ pub(in crate::cluster) struct Checks {
 }
 
 impl Checks {
-    pub fn new(setting: Rc<Setting>, rules: Rules) -> Checks {
+    pub(crate) fn new(setting: Rc<Setting>, rules: Rules) -> Checks {
         let mut answers = [Answers::default(); REPLICAS_MAX];
         for (role, depth) in setting.roles.iter().zip(setting.dry_run.map(|it| it.depths).unwrap_or_default()) {
             answers[*role].in_run = answers[*role].in_run.max(depth);
@@ -157,7 +157,7 @@ impl Checks {
     }
 
     /// A machine has stated a check. Only an `always` has a `name`, since other checks need not be reached.
-    pub fn stated(&mut self, id: ReplicaId, name: Option<u64>, is_unprompted: bool, now: Time) {
+    pub(crate) fn stated(&mut self, id: ReplicaId, name: Option<u64>, is_unprompted: bool, now: Time) {
         let depth = self.counts(now).then(|| self.answers_of(id).in_phase);
         let machine = &mut self.machines[id.index()];
         (self.has_check, machine.is_silent, machine.held_again) = (true, false, depth);
@@ -171,7 +171,7 @@ impl Checks {
         }
     }
 
-    pub fn answered(&mut self, id: ReplicaId, depth: u8, now: Time) {
+    pub(crate) fn answered(&mut self, id: ReplicaId, depth: u8, now: Time) {
         let counts = self.counts(now);
         let answers = &mut self.answers[self.setting.roles[id.index()]];
         answers.in_run = answers.in_run.max(depth);
@@ -179,70 +179,70 @@ impl Checks {
     }
 
     /// Something has happened to a call of the driver to a node that is not absent.
-    pub fn note_call_of_driver(&mut self, news: CallNews) {
+    pub(crate) fn note_call_of_driver(&mut self, news: CallNews) {
         if !matches!(news, CallNews::Asked | CallNews::Connected) {
             self.driver.is_refused = news == CallNews::Refused;
         }
     }
 
     /// The servers of a machine start again.
-    pub fn restarted(&mut self, id: ReplicaId) {
+    pub(crate) fn restarted(&mut self, id: ReplicaId) {
         let machine = &mut self.machines[id.index()];
         machine.is_silent = machine.held_again.is_none();
         machine.held.clear();
     }
 
     /// What the machines have shown in this phase no longer counts.
-    pub fn forget(&mut self) {
+    pub(crate) fn forget(&mut self) {
         self.machines.iter_mut().for_each(|machine| (machine.held_again, machine.recurred) = (None, None));
         self.answers.iter_mut().for_each(|answers| answers.in_phase = 0);
     }
 
     /// Whether a check of the machine has held in this phase, after an answer of this depth.
-    pub fn has_held(&self, id: ReplicaId, depth: u8) -> bool {
+    pub(crate) fn has_held(&self, id: ReplicaId, depth: u8) -> bool {
         self.machines[id.index()].held_again >= Some(depth)
     }
 
     /// The depth of the deepest answer that the machine's role has got in this run or in the dry run.
-    pub fn deepest(&self, id: ReplicaId) -> u8 {
+    pub(crate) fn deepest(&self, id: ReplicaId) -> u8 {
         self.answers_of(id).in_run
     }
 
     /// Whether the machine has repeated a check, and has stated none in this phase.
-    pub fn has_stopped_checking(&self, id: ReplicaId) -> bool {
+    pub(crate) fn has_stopped_checking(&self, id: ReplicaId) -> bool {
         !self.machines[id.index()].recurring.is_empty() && !self.has_held(id, 0)
     }
 
-    pub fn took_step(&mut self, now: Time) {
+    pub(crate) fn took_step(&mut self, now: Time) {
         self.progressed_at = now;
     }
 
-    pub fn progressed_at(&self) -> Time {
+    pub(crate) fn progressed_at(&self) -> Time {
         self.progressed_at
     }
 
-    pub fn driver_started(&mut self, now: Time) {
+    pub(crate) fn driver_started(&mut self, now: Time) {
         self.driver.started_at = Some(now);
     }
 
     /// The driver has ended by itself, perhaps with an error that has this rule.
-    pub fn driver_ended(&mut self, now: Time, error: Option<&'static str>) {
+    pub(crate) fn driver_ended(&mut self, now: Time, error: Option<&'static str>) {
         let life = now - self.driver.started_at.take().unwrap_or(now);
         self.driver.error = error.map(|rule| (rule, life));
     }
 
     /// Whether a new driver might get further than the one that has run since the last progress.
-    pub fn may_be_stuck(&self, moment: &Moment) -> bool {
+    pub(crate) fn may_be_stuck(&self, moment: &Moment) -> bool {
         let is_old = self.driver.started_at.is_some_and(|at| at <= self.progressed_at);
         is_old && self.driver.replacement == Replacement::No && !self.driver.is_refused && self.lack(moment).is_some()
     }
 
-    pub fn wants_new_driver(&self) -> bool {
+    pub(crate) fn wants_new_driver(&self) -> bool {
         self.driver.replacement == Replacement::Due
     }
 
     /// vopr replaces the driver. With `blame`, the run fails if that helps.
-    pub fn replace_driver(&mut self, blame: Option<String>) {
+    pub(crate) fn replace_driver(&mut self, blame: Option<String>) {
         self.driver.replacement = blame.map_or(Replacement::Allowed, Replacement::Blamed);
     }
 

@@ -36,18 +36,18 @@ pub(in crate::cluster) struct FinalCheck {
 }
 
 impl FinalCheck {
-    pub fn new(setting: Rc<Setting>) -> FinalCheck {
+    pub(crate) fn new(setting: Rc<Setting>) -> FinalCheck {
         FinalCheck { setting, state: FinalState::Idle, attempts: 0, is_last_attempt: false }
     }
 
-    pub fn start(&mut self, moment: &Moment) {
+    pub(crate) fn start(&mut self, moment: &Moment) {
         assert_eq!(self.state, FinalState::Due, "only a command that is due runs");
         (self.state, self.is_last_attempt) = (FinalState::Running, moment.overdue_since.is_some());
         self.attempts += 1;
     }
 
     /// Whether the driver has to stand still for it.
-    pub fn has_the_machine(&self) -> bool {
+    pub(crate) fn has_the_machine(&self) -> bool {
         !matches!(self.state, FinalState::Idle | FinalState::OnStandby)
     }
 }

@@ -81,7 +81,7 @@ pub(in crate::cluster) struct Members {
 }
 
 impl Members {
-    pub fn new(setting: Rc<Setting>, grace: Time, has_command: impl Fn(u8) -> bool) -> Members {
+    pub(crate) fn new(setting: Rc<Setting>, grace: Time, has_command: impl Fn(u8) -> bool) -> Members {
         let member = |id: usize| Member {
             most_ports: setting.dry_run.map_or(0, |it| it.ports[id]),
             health: (id < setting.nodes.into() && has_command(id as u8)).then_some(Health::Unknown),
@@ -90,38 +90,38 @@ impl Members {
         Members { all: std::array::from_fn(member), setting, grace, has_grace: false, is_watched: false }
     }
 
-    pub fn note(&mut self, id: ReplicaId, presence: Presence) {
+    pub(crate) fn note(&mut self, id: ReplicaId, presence: Presence) {
         let member = &mut self.all[id.index()];
         (member.presence, member.most_ports) = (presence, member.most_ports.max(presence.ports));
         self.has_grace |= presence.is_stopping;
     }
 
-    pub fn runs(&self, id: ReplicaId) -> bool {
+    pub(crate) fn runs(&self, id: ReplicaId) -> bool {
         self.all[id.index()].presence.runs
     }
 
-    pub fn is_any_stopping(&self) -> bool {
+    pub(crate) fn is_any_stopping(&self) -> bool {
         self.all.iter().any(|member| member.presence.is_stopping)
     }
 
-    pub fn started(&mut self, id: ReplicaId, now: Time) {
+    pub(crate) fn started(&mut self, id: ReplicaId, now: Time) {
         let member = &mut self.all[id.index()];
         (member.started_at, member.health) = (now, member.health.as_ref().map(|_| Health::Unknown));
     }
 
     /// A server has ended, and only the key `restarts` excuses that.
-    pub fn ended_by_itself(&mut self, id: ReplicaId, moment: &Moment, has_succeeded: bool) {
+    pub(crate) fn ended_by_itself(&mut self, id: ReplicaId, moment: &Moment, has_succeeded: bool) {
         let member = &mut self.all[id.index()];
         member.failed_start = Some(moment.now - member.started_at).filter(|life| life * self.setting.speed < START_MAX);
         member.is_job |= has_succeeded && !moment.has_faults;
     }
 
-    pub fn note_ending(&mut self, id: ReplicaId, words: String) {
+    pub(crate) fn note_ending(&mut self, id: ReplicaId, words: String) {
         self.all[id.index()].last_ending = Some(words);
     }
 
     /// Adds to the report of a stall how each node has last ended after the faults, unless it says that already.
-    pub fn tell_endings(&self, seen: &mut String) {
+    pub(crate) fn tell_endings(&self, seen: &mut String) {
         let said = seen.clone();
         for (member, name) in self.all.iter().zip(&self.setting.names) {
             if let Some(ending) = member.last_ending.as_ref().filter(|it| !(said.contains(name) && said.contains(*it)))
@@ -132,7 +132,7 @@ impl Members {
     }
 
     /// A step of the operator begins or ends its wait. Returns whether the command `healthy` has to be asked anew.
-    pub fn watch(&mut self, is_watched: bool) -> bool {
+    pub(crate) fn watch(&mut self, is_watched: bool) -> bool {
         let begins = !std::mem::replace(&mut self.is_watched, is_watched) && is_watched;
         if begins {
             self.forget_health();
@@ -145,7 +145,7 @@ impl Members {
     }
 
     /// Whether all nodes are healthy that have to be. Amid the faults, that is not worth a dry run.
-    pub fn are_back(&self, moment: &Moment) -> bool {
+    pub(crate) fn are_back(&self, moment: &Moment) -> bool {
         self.worst(&Moment {
             since: if moment.phase == RunPhase::Faults { moment.now } else { moment.since },
             ..*moment
@@ -154,14 +154,14 @@ impl Members {
     }
 
     /// Whether the machine has to run the command `healthy`.
-    pub fn needs_health_check(&self, id: ReplicaId, moment: &Moment) -> bool {
+    pub(crate) fn needs_health_check(&self, id: ReplicaId, moment: &Moment) -> bool {
         let member = &self.all[id.index()];
         let is_open = member.health.as_ref().is_some_and(|health| *health != Health::Healthy);
         is_open && member.presence.runs && !member.presence.is_stopping && self.is_awaited(id, moment)
     }
 
     /// The command `healthy` has ended. An error has its words, and whether it had begun after the deadline.
-    pub fn note_health(&mut self, id: ReplicaId, result: Result<(), (String, bool)>) {
+    pub(crate) fn note_health(&mut self, id: ReplicaId, result: Result<(), (String, bool)>) {
         let member = &mut self.all[id.index()];
         member.was_healthy |= result.is_ok();
         member.health =
@@ -169,7 +169,7 @@ impl Members {
     }
 
     /// Whether the command `healthy` has never succeeded on some node.
-    pub fn has_untried_command(&self) -> bool {
+    pub(crate) fn has_untried_command(&self) -> bool {
         self.all.iter().any(|member| member.health.is_some() && !member.was_healthy)
     }
 

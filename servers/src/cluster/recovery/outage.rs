@@ -14,7 +14,7 @@ pub(in crate::cluster) struct Outage {
 }
 
 impl Outage {
-    pub fn note(&mut self, news: CallNews, now: Time) {
+    pub(crate) fn note(&mut self, news: CallNews, now: Time) {
         match news {
             CallNews::Asked => _ = self.waits_since.get_or_insert(now),
             CallNews::Connected => self.waits_since = None,
@@ -24,7 +24,7 @@ impl Outage {
     }
 
     /// What a client misses that has not finished. Only what it has tried since the deadline counts against the servers.
-    pub fn missing(&self, moment: &Moment) -> Missing {
+    pub(crate) fn missing(&self, moment: &Moment) -> Missing {
         let since = moment.overdue_since.unwrap_or(moment.since);
         let has_failed = self.failed_at.is_some_and(|at| at >= since);
         let has_waited = self.waits_since.is_some_and(|at| at <= since.midpoint(moment.now));

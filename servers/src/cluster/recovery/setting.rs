@@ -32,23 +32,23 @@ pub(in crate::cluster) struct Setting {
 
 impl Setting {
     /// What the cluster still does at this time of the world without faults; `None` while it is too early to ask.
-    pub fn habits(&self, moment: &Moment, until: Time) -> Option<Habits> {
+    pub(crate) fn habits(&self, moment: &Moment, until: Time) -> Option<Habits> {
         let patience = (PATIENCE / self.speed).min(self.recovery / 2);
         (moment.now - moment.since >= patience).then(|| (self.long_dry_run)(until * self.speed))
     }
 
     /// The machines that have the role of this one.
-    pub fn peers(&self, id: ReplicaId) -> ReplicaSet {
+    pub(crate) fn peers(&self, id: ReplicaId) -> ReplicaSet {
         let is_peer = |(_, role): &(usize, &usize)| **role == self.roles[id.index()];
         ReplicaSet(self.roles.iter().enumerate().filter(is_peer).map(|(peer, _)| 1 << peer).sum())
     }
 
-    pub fn all_nodes(&self) -> impl Iterator<Item = ReplicaId> {
+    pub(crate) fn all_nodes(&self) -> impl Iterator<Item = ReplicaId> {
         ReplicaSet::first(self.nodes).iter()
     }
 
     /// How long the cluster has been healed, as the start of a sentence. The world says that itself for the failover phase.
-    pub fn after(&self, moment: &Moment) -> String {
+    pub(crate) fn after(&self, moment: &Moment) -> String {
         let waited = time((moment.now - moment.healed_at) * self.speed);
         if moment.phase.is_failover() { String::new() } else { format!("{waited} after the faults, ") }
     }
@@ -57,7 +57,7 @@ impl Setting {
 #[cfg(test)]
 impl Setting {
     /// A database, two nodes of a service, and a driver, which have these habits.
-    pub fn of_shop(habits: Habits) -> std::rc::Rc<Setting> {
+    pub(crate) fn of_shop(habits: Habits) -> std::rc::Rc<Setting> {
         std::rc::Rc::new(Setting {
             nodes: 3,
             roles: vec![0, 1, 1, 2],

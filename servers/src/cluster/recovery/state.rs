@@ -47,7 +47,7 @@ pub(in crate::cluster) struct Shape {
 }
 
 impl Recovery {
-    pub fn new(cluster: &'static Cluster, shape: Shape, long_dry_run: LongDryRun) -> Recovery {
+    pub(crate) fn new(cluster: &'static Cluster, shape: Shape, long_dry_run: LongDryRun) -> Recovery {
         let (Shape { nodes, machines, speed, dry_run, .. }, keys) = (shape, &cluster.keys);
         let own = cluster.recovery() / speed;
         let setting = Rc::new(Setting {
@@ -88,7 +88,7 @@ impl Recovery {
     }
 
     /// The service of the test, the driver or the programs.
-    pub fn own_check(&self) -> &dyn Service {
+    pub(crate) fn own_check(&self) -> &dyn Service {
         self.test.as_ref().map_or(&self.checks, |test| test as &dyn Service)
     }
 }

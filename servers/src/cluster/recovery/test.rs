@@ -70,7 +70,7 @@ pub(in crate::cluster) struct Test {
 }
 
 impl Test {
-    pub fn new(setting: Rc<Setting>, rules: Rules, duration_max: Time) -> Test {
+    pub(crate) fn new(setting: Rc<Setting>, rules: Rules, duration_max: Time) -> Test {
         Test {
             setting,
             rules,
@@ -88,14 +88,14 @@ impl Test {
         }
     }
 
-    pub fn repeat(&mut self, moment: &Moment) {
+    pub(crate) fn repeat(&mut self, moment: &Moment) {
         assert_eq!(self.state, TestState::Due, "only a test that is due runs again");
         (self.state, self.is_last_attempt) = (TestState::Running, moment.overdue_since.is_some());
         self.repetitions += 1;
     }
 
     /// An attempt has passed. Returns the state that follows.
-    pub fn passed(&mut self, moment: &Moment) -> TestState {
+    pub(crate) fn passed(&mut self, moment: &Moment) -> TestState {
         self.passes += 1;
         let has_tested = moment.phase.is_failover() && self.outage.has_answer;
         self.has_tested_failover |= has_tested;
@@ -107,7 +107,7 @@ impl Test {
     }
 
     /// A server starts again.
-    pub fn restarted(&mut self) {
+    pub(crate) fn restarted(&mut self) {
         if self.state == TestState::Passed {
             self.state = TestState::Outdated;
         }

@@ -28,7 +28,7 @@ handler!(A, B, C, D, E);
 handler!(A, B, C, D, E, F);
 
 impl Operands {
-    pub fn pass<Parameters>(&mut self, machine: &mut Machine, handler: impl Handler<Parameters>) -> Answer {
+    pub(crate) fn pass<Parameters>(&mut self, machine: &mut Machine, handler: impl Handler<Parameters>) -> Answer {
         handler.apply(machine, self)
     }
 }

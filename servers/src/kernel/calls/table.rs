@@ -313,7 +313,7 @@ mod tests {
     use std::fmt::Write;
 
     #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-    pub enum Support {
+    pub(super) enum Support {
         Full,
         Partial(&'static str),
         Ignored,

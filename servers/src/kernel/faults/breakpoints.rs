@@ -29,7 +29,7 @@ fn lost(error: impl std::fmt::Display) -> String {
 }
 
 impl Breakpoints {
-    pub fn new(executable: Executable, shift: u64) -> Breakpoints {
+    pub(crate) fn new(executable: Executable, shift: u64) -> Breakpoints {
         Breakpoints {
             executable,
             shift,
@@ -41,14 +41,18 @@ impl Breakpoints {
         }
     }
 
-    pub fn table(&mut self) -> Arc<Table> {
+    pub(crate) fn table(&mut self) -> Arc<Table> {
         let table = self.table.get_or_insert_with(|| self.executable.table());
         self.planted.resize(table.entries.len(), false);
         table.clone()
     }
 
     /// Plants or removes the breakpoints of these entries, which ascend.
-    pub fn set(&mut self, process: &Process, wishes: impl IntoIterator<Item = (usize, bool)>) -> Result<(), String> {
+    pub(crate) fn set(
+        &mut self,
+        process: &Process,
+        wishes: impl IntoIterator<Item = (usize, bool)>,
+    ) -> Result<(), String> {
         let table = self.table();
         let changes: Vec<_> = wishes.into_iter().filter(|(entry, wanted)| self.planted[*entry] != *wanted).collect();
         if changes.is_empty() {
@@ -71,7 +75,11 @@ impl Breakpoints {
     }
 
     /// Plants the breakpoints of those sites that are functions of its program.
-    pub fn plant_at(&mut self, process: &Process, sites: impl Iterator<Item = Label> + Clone) -> Result<(), String> {
+    pub(crate) fn plant_at(
+        &mut self,
+        process: &Process,
+        sites: impl Iterator<Item = Label> + Clone,
+    ) -> Result<(), String> {
         if !sites.clone().eq(self.awaited.0.iter().copied()) {
             let table = self.table();
             self.awaited = (sites.clone().collect(), sites.flat_map(|site| table.entries_of(site)).collect());
@@ -81,19 +89,19 @@ impl Breakpoints {
     }
 
     /// If a thread has just run into a breakpoint, puts it back to the entry, and returns that entry.
-    pub fn hit(&self, process: &Process, slot: usize) -> Result<Option<usize>, String> {
+    pub(crate) fn hit(&self, process: &Process, slot: usize) -> Result<Option<usize>, String> {
         let address = process.instruction(slot).map_err(lost)?.wrapping_sub(1);
         let entry = self.entry_at(address).filter(|entry| self.planted[*entry]);
         entry.map(|entry| process.set_instruction(slot, address).map(|()| entry)).transpose().map_err(lost)
     }
 
     /// Whether the next instruction of a thread is this entry.
-    pub fn is_at(&self, process: &Process, slot: usize, entry: usize) -> bool {
+    pub(crate) fn is_at(&self, process: &Process, slot: usize, entry: usize) -> bool {
         process.instruction(slot).is_ok_and(|address| self.entry_at(address) == Some(entry))
     }
 
     /// Whether a function begins at one of these addresses.
-    pub fn has_entry_in(&mut self, mut range: Range<u64>) -> bool {
+    pub(crate) fn has_entry_in(&mut self, mut range: Range<u64>) -> bool {
         self.table();
         range.any(|address| self.entry_at(address).is_some())
     }
@@ -103,14 +111,14 @@ impl Breakpoints {
     }
 
     /// Lets a thread that stands at an entry pass it. With `stays`, the breakpoint returns after a single step.
-    pub fn pass(&mut self, process: &Process, (slot, entry): (usize, usize), stays: bool) -> Result<(), String> {
+    pub(crate) fn pass(&mut self, process: &Process, (slot, entry): (usize, usize), stays: bool) -> Result<(), String> {
         self.set(process, [(entry, false)])?;
         self.stepping = stays.then_some((slot, entry));
         if stays { process.set_stepping(slot, true).map_err(lost) } else { Ok(()) }
     }
 
     /// Ends a single step. Returns whether one was under way.
-    pub fn end_step(&mut self, process: &Process) -> Result<bool, String> {
+    pub(crate) fn end_step(&mut self, process: &Process) -> Result<bool, String> {
         let Some((slot, entry)) = self.stepping.take() else { return Ok(false) };
         process.set_stepping(slot, false).map_err(lost)?;
         self.set(process, [(entry, true)]).map(|()| true)

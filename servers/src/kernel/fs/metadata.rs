@@ -35,12 +35,12 @@ pub(in crate::kernel) struct Status {
 }
 
 impl Status {
-    pub fn on_disk(&self) -> Option<Inode> {
+    pub(crate) fn on_disk(&self) -> Option<Inode> {
         self.file
     }
 
     /// What `/proc/PID/fd` shows for a file without a path.
-    pub fn link_target(&self) -> Vec<u8> {
+    pub(crate) fn link_target(&self) -> Vec<u8> {
         let kind = match self.mode & libc::S_IFMT {
             S_IFIFO => "pipe",
             S_IFSOCK => "socket",
@@ -49,7 +49,7 @@ impl Status {
         format!("{kind}:[{}]", self.inode).into()
     }
 
-    pub fn is_made_up(&self) -> bool {
+    pub(crate) fn is_made_up(&self) -> bool {
         self.device == MADE_UP
     }
 

@@ -71,7 +71,7 @@ fn slices(names: &[Vec<u8>]) -> Vec<&[u8]> {
 
 impl Place {
     /// The absolute path of a place on the disk or on the host.
-    pub fn path(&self) -> Option<Vec<u8>> {
+    pub(crate) fn path(&self) -> Option<Vec<u8>> {
         match self {
             Place::Disk(names) | Place::Host { names, .. } => Some(join(names)),
             _ => None,

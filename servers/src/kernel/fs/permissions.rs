@@ -10,7 +10,7 @@ use crate::root::{Owner, names_of};
 
 impl Credentials {
     /// `wanted` has the bits that stand for the permissions of a file's owner.
-    pub fn allow(&self, mode: u32, [user, group]: Owner, wanted: u32) -> bool {
+    pub(crate) fn allow(&self, mode: u32, [user, group]: Owner, wanted: u32) -> bool {
         let granted = match user {
             _ if self.can(DAC_OVERRIDE) => {
                 0o600 | if mode & S_IFMT == S_IFDIR || mode & 0o111 != 0 { S_IXUSR } else { 0 }

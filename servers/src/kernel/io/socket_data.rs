@@ -44,7 +44,7 @@ pub(in crate::kernel) fn credentials(process: Option<Identity>) -> Vec<u8> {
 pub(in crate::kernel) struct MessageFlags(pub i32);
 
 impl MessageFlags {
-    pub fn has(self, flag: i32) -> bool {
+    pub(crate) fn has(self, flag: i32) -> bool {
         self.0 & flag != 0
     }
 }
@@ -97,7 +97,7 @@ impl From<Vec<u8>> for Received {
 
 impl Received {
     /// The first `most` bytes of a datagram.
-    pub fn datagram(bytes: &[u8], most: usize, source: Vec<u8>) -> Self {
+    pub(crate) fn datagram(bytes: &[u8], most: usize, source: Vec<u8>) -> Self {
         let (kept, excess) = bytes.split_at(most.min(bytes.len()));
         Received { bytes: kept.into(), excess: excess.len(), source, ..Received::default() }
     }

@@ -31,23 +31,23 @@ pub(in crate::kernel) struct Transfer {
 }
 
 impl Transfer {
-    pub fn of(buffer: Buffer) -> Self {
+    pub(crate) fn of(buffer: Buffer) -> Self {
         Transfer { parts: vec![buffer], ..Transfer::default() }
     }
 
-    pub fn at(self, Offset(offset): Offset) -> Self {
+    pub(crate) fn at(self, Offset(offset): Offset) -> Self {
         Transfer { offset: Some(offset), ..self }
     }
 
     /// With the last arguments of `preadv2` and `pwritev2`.
-    pub fn extended(self, operands: &mut Operands) -> Answer<Self> {
+    pub(crate) fn extended(self, operands: &mut Operands) -> Answer<Self> {
         let (offset, _high_half, flags) = (operands.get::<i64>()?, operands.get::<u64>()?, operands.get()?);
         let offset = (offset != -1).then(|| usize::try_from(offset)).transpose().map_err(|_| Errno::INVAL)?;
         Transfer { offset, ..self }.with_rw_flags(flags)
     }
 
     /// `RWF_HIPRI` changes only the speed. The cache has every page, so `RWF_NOWAIT` matters only for pipes and sockets.
-    pub fn with_rw_flags(self, flags: i32) -> Answer<Self> {
+    pub(crate) fn with_rw_flags(self, flags: i32) -> Answer<Self> {
         let meanings = [
             (libc::RWF_HIPRI, 0),
             (libc::RWF_DSYNC, libc::O_DSYNC),
@@ -62,16 +62,16 @@ impl Transfer {
         Ok(Transfer { open_flags, ..self })
     }
 
-    pub fn length(&self) -> usize {
+    pub(crate) fn length(&self) -> usize {
         self.parts.iter().fold(0, |sum: usize, part| sum.saturating_add(part.length))
     }
 
-    pub fn must_not_wait(&self) -> bool {
+    pub(crate) fn must_not_wait(&self) -> bool {
         self.flags.has(MSG_DONTWAIT) || self.open_flags & O_NONBLOCK != 0
     }
 
     /// The buffers without their first bytes, and with at most `most` bytes in all.
-    pub fn window(&self, mut skipped: usize, mut most: usize) -> impl Iterator<Item = Buffer> {
+    pub(crate) fn window(&self, mut skipped: usize, mut most: usize) -> impl Iterator<Item = Buffer> {
         self.parts.iter().map(move |part| {
             let start = skipped.min(part.length);
             let length = (part.length - start).min(most);

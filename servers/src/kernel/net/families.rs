@@ -17,12 +17,12 @@ pub(super) const ONLY_IPV6: OptionName = (libc::IPPROTO_IPV6, libc::IPV6_V6ONLY)
 const BYTES_MIN: usize = 24;
 
 impl Socket {
-    pub fn family(&self) -> i32 {
+    pub(crate) fn family(&self) -> i32 {
         if self.is_ipv6 { AF_INET6 } else { AF_INET }
     }
 
     /// Its address while it is not bound.
-    pub fn wildcard(&self) -> Ipv4Addr {
+    pub(crate) fn wildcard(&self) -> Ipv4Addr {
         match self.options.number(ONLY_IPV6) {
             _ if !self.is_ipv6 => Ipv4Addr::UNSPECIFIED,
             0 => ANY_OF_BOTH,
@@ -31,7 +31,7 @@ impl Socket {
     }
 
     /// Reads the `sockaddr` of a target. For datagrams, one of IPv4 will always do.
-    pub fn decode_target(&self, address: &[u8]) -> Answer<SocketAddrV4> {
+    pub(crate) fn decode_target(&self, address: &[u8]) -> Answer<SocketAddrV4> {
         if self.protocol != Protocol::Tcp && family_of(address)? == AF_INET {
             return decode(address);
         }
@@ -39,7 +39,7 @@ impl Socket {
     }
 
     /// `of_ipv4`: the error for an address of IPv4 on a socket with `IPV6_V6ONLY`.
-    pub fn decode(&self, address: &[u8], of_ipv4: Errno) -> Answer<SocketAddrV4> {
+    pub(crate) fn decode(&self, address: &[u8], of_ipv4: Errno) -> Answer<SocketAddrV4> {
         let ip = match family_of(address)? {
             _ if !self.is_ipv6 => return decode(address),
             _ if address.len() < BYTES_MIN => return Err(Errno::INVAL.into()),
@@ -52,7 +52,7 @@ impl Socket {
         Ok(SocketAddrV4::new(from_ipv6(ip, self.wildcard()), u16::from_be_bytes(field(address, 2))))
     }
 
-    pub fn encode(&self, address: SocketAddrV4) -> Vec<u8> {
+    pub(crate) fn encode(&self, address: SocketAddrV4) -> Vec<u8> {
         if !self.is_ipv6 {
             return encode(address);
         }
@@ -61,7 +61,7 @@ impl Socket {
     }
 
     /// As `/proc/net` writes an address.
-    pub fn in_hex(&self, address: SocketAddrV4) -> String {
+    pub(crate) fn in_hex(&self, address: SocketAddrV4) -> String {
         let ip: &[u8] = if self.is_ipv6 { &to_ipv6(*address.ip()).octets() } else { &address.ip().octets() };
         let words: Vec<_> = ip.as_chunks().0.iter().map(|word| format!("{:08X}", u32::from_le_bytes(*word))).collect();
         format!("{}:{:04X}", words.concat(), address.port())

@@ -132,11 +132,11 @@ pub(in crate::kernel) struct Netlink {
 
 impl Netlink {
     /// The `sockaddr_nl` of a process. That of the kernel has the number 0.
-    pub fn address(process: Id) -> Vec<u8> {
+    pub(crate) fn address(process: Id) -> Vec<u8> {
         [libc::AF_NETLINK as u32, process, 0].map(u32::to_le_bytes).concat()
     }
 
-    pub fn receive(&mut self, most: usize, peeks: bool) -> Result<Received, Errno> {
+    pub(crate) fn receive(&mut self, most: usize, peeks: bool) -> Result<Received, Errno> {
         let reply = if peeks { self.replies.front().cloned() } else { self.replies.pop_front() };
         Ok(Received::datagram(&reply.ok_or(Errno::AGAIN)?, most, Netlink::address(0)))
     }

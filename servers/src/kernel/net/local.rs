@@ -80,19 +80,19 @@ fn decode(address: &[u8]) -> Answer<&[u8]> {
 }
 
 impl Local {
-    pub fn listens(&self) -> bool {
+    pub(crate) fn listens(&self) -> bool {
         self.backlog.is_some()
     }
 
-    pub fn address(&self, of_peer: bool) -> Option<Vec<u8>> {
+    pub(crate) fn address(&self, of_peer: bool) -> Option<Vec<u8>> {
         if of_peer { self.peer.as_ref().map(|peer| encode(&peer.path)) } else { Some(encode(&self.path)) }
     }
 
-    pub fn peer_process(&self) -> Option<Identity> {
+    pub(crate) fn peer_process(&self) -> Option<Identity> {
         self.peer.as_ref().map(|peer| peer.process).or(self.listens().then_some(self.process))
     }
 
-    pub fn unread(&self) -> Result<usize, Errno> {
+    pub(crate) fn unread(&self) -> Result<usize, Errno> {
         let messages = self.inbox.iter().take(if self.kind == SOCK_DGRAM { 1 } else { usize::MAX });
         if self.listens() { Err(Errno::INVAL) } else { Ok(messages.map(|message| message.bytes.len()).sum()) }
     }

@@ -143,7 +143,7 @@ fn refuse<T>((level, name): OptionName) -> Answer<T> {
 }
 
 impl Options {
-    pub fn number(&self, name: OptionName) -> i32 {
+    pub(crate) fn number(&self, name: OptionName) -> i32 {
         self.numbers.get(&name).copied().unwrap_or_else(|| match rule(name) {
             Some(Rule::Switch(default)) => default.into(),
             Some(Rule::Number { default, .. } | Rule::Only(default)) => default,
@@ -153,24 +153,24 @@ impl Options {
     }
 
     /// What an accepted Unix socket takes over from its listener.
-    pub fn inherited_by_local(&self) -> Options {
+    pub(crate) fn inherited_by_local(&self) -> Options {
         let name = (SOCKET, libc::SO_PASSCRED);
         Options { numbers: [(name, self.number(name))].into(), ..Options::default() }
     }
 
     /// For how long `close` waits.
-    pub fn linger(&self) -> Option<Time> {
+    pub(crate) fn linger(&self) -> Option<Time> {
         let (is_on, seconds) = self.linger;
         is_on.then(|| Time::from(seconds.cast_unsigned()) * SECOND)
     }
 
     /// How many bytes the checksum covers of a datagram with so many bytes of data, if not all.
-    pub fn coverage_of(&self, data: usize) -> Option<u16> {
+    pub(crate) fn coverage_of(&self, data: usize) -> Option<u16> {
         let whole = usize::from(UDP_HEADER_BYTES) + data;
         Some(self.number(UDPLITE_SEND_CSCOV) as u16).filter(|bytes| (1..whole).contains(&usize::from(*bytes)))
     }
 
-    pub fn tuning(&self) -> Tuning {
+    pub(crate) fn tuning(&self) -> Tuning {
         let get = |level, name| self.number((level, name)).cast_unsigned();
         let seconds = |name| Time::from(get(TCP, name)) * SECOND;
         let keepalive = Keepalive {

@@ -88,12 +88,12 @@ pub(in crate::kernel) struct Points {
 }
 
 impl Points {
-    pub fn add(&mut self, file: Option<Executable>, placement: Placement) {
+    pub(crate) fn add(&mut self, file: Option<Executable>, placement: Placement) {
         self.objects.extend(file.map(|file| Object { file, placement, version: 0 }));
     }
 
     /// The memory at these addresses is unmapped.
-    pub fn forget(&mut self, range: Range<u64>) {
+    pub(crate) fn forget(&mut self, range: Range<u64>) {
         self.objects.retain(|it| !matches!(&it.placement, Placement::Mapped(own, _) if range.contains(&own.start)));
         self.python.take_if(|it| range.contains(&it.bodies.start.wrapping_add(it.shift)));
         self.all.extract_if(range, |_, _| true).for_each(drop);

@@ -38,7 +38,7 @@ pub(crate) struct Races {
 }
 
 impl Races {
-    pub fn has_held(&self) -> bool {
+    pub(crate) fn has_held(&self) -> bool {
         !self.held.is_empty()
     }
 

@@ -25,7 +25,7 @@ pub(in crate::kernel) struct Position {
 
 impl Position {
     /// The thread makes a call. Those about memory do not count, since their number changes with the length of any path.
-    pub fn call(&mut self, number: i64, now: Time) {
+    pub(crate) fn call(&mut self, number: i64, now: Time) {
         if keeps_turn(number as u64) {
             return;
         }
@@ -43,7 +43,7 @@ impl Position {
     }
 
     /// The thread comes to another draw without a new call.
-    pub fn advance(&mut self) {
+    pub(crate) fn advance(&mut self) {
         self.point = prf(self.point, 0, 0, 1);
     }
 }

@@ -37,16 +37,16 @@ pub(in crate::kernel) struct Effort {
 }
 
 impl Effort {
-    pub fn is_long(&self) -> bool {
+    pub(crate) fn is_long(&self) -> bool {
         self.calls > CALLS_PER_BREAK
     }
 
     /// Whether a record of each further call would take too much memory.
-    pub fn is_vast(&self) -> bool {
+    pub(crate) fn is_vast(&self) -> bool {
         self.calls > CALLS_MAX + WORK_MAX
     }
 
-    pub fn count_call(&mut self, thread: Id) {
+    pub(crate) fn count_call(&mut self, thread: Id) {
         self.calls += 1;
         self.has_switched |= std::mem::replace(&mut self.thread, thread) != thread;
     }

@@ -26,7 +26,7 @@ fn pause_after(polls: u32) -> Option<Time> {
 }
 
 impl Thread {
-    pub fn new(process: Id) -> Thread {
+    pub(crate) fn new(process: Id) -> Thread {
         Thread {
             process,
             slot: 0,
@@ -55,11 +55,11 @@ impl Thread {
         }
     }
 
-    pub fn name(&self) -> String {
+    pub(crate) fn name(&self) -> String {
         String::from_utf8_lossy(self.name.split(|byte| *byte == 0).next().unwrap_or_default()).into()
     }
 
-    pub fn set_name(&mut self, name: &[u8]) {
+    pub(crate) fn set_name(&mut self, name: &[u8]) {
         self.name = std::array::from_fn(|index| name.get(index).copied().filter(|_| index < 15).unwrap_or(0));
     }
 
@@ -70,7 +70,7 @@ impl Thread {
     }
 
     /// It has waited or has moved bytes, so it is not polling.
-    pub fn end_polling(&mut self) {
+    pub(crate) fn end_polling(&mut self) {
         self.spells = self.spells.saturating_add((self.idle >= IDLE_MAX + 10).into());
         (self.idle, self.clock_polls) = (if self.spells < SPELLS_MAX { 0 } else { IDLE_MAX - 4 }, 0);
     }

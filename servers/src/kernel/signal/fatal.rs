@@ -28,7 +28,7 @@ pub(crate) struct Crash {
 }
 
 impl Crash {
-    pub fn is_fault(&self) -> bool {
+    pub(crate) fn is_fault(&self) -> bool {
         FAULTS.contains(&self.signal)
     }
 }

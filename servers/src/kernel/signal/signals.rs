@@ -55,15 +55,15 @@ pub(in crate::kernel) struct Info {
 }
 
 impl Info {
-    pub fn from_process(signal: i32, code: i32, (sender, user): (Id, u32)) -> Info {
+    pub(crate) fn from_process(signal: i32, code: i32, (sender, user): (Id, u32)) -> Info {
         Info { signal, code, origin: u64::from(sender) | u64::from(user) << 32, value: 0 }
     }
 
-    pub fn from_kernel(signal: i32) -> Info {
+    pub(crate) fn from_kernel(signal: i32) -> Info {
         Info { signal, code: libc::SI_KERNEL, origin: 0, value: 0 }
     }
 
-    pub fn words(&self) -> [u64; 16] {
+    pub(crate) fn words(&self) -> [u64; 16] {
         let mut words = [0; 16];
         words[..4].copy_from_slice(&[self.signal as u64, u64::from(self.code as u32), self.origin, self.value]);
         words
@@ -100,15 +100,15 @@ pub(in crate::kernel) struct Action {
 }
 
 impl Action {
-    pub fn has(&self, flag: i32) -> bool {
+    pub(crate) fn has(&self, flag: i32) -> bool {
         self.flags as i32 & flag != 0
     }
 
-    pub fn is_ignore(&self) -> bool {
+    pub(crate) fn is_ignore(&self) -> bool {
         self.handler == SIG_IGN as u64
     }
 
-    pub fn has_handler(&self) -> bool {
+    pub(crate) fn has_handler(&self) -> bool {
         self.handler > SIG_IGN as u64
     }
 
@@ -127,16 +127,16 @@ impl Default for Actions {
 }
 
 impl Actions {
-    pub fn of(&self, signal: i32) -> Action {
+    pub(crate) fn of(&self, signal: i32) -> Action {
         self.0[signal as usize - 1]
     }
 
-    pub fn set(&mut self, signal: i32, action: Action) {
+    pub(crate) fn set(&mut self, signal: i32, action: Action) {
         self.0[signal as usize - 1] = action;
     }
 
     /// A new program keeps only the signals that are ignored.
-    pub fn reset_handlers(&mut self) {
+    pub(crate) fn reset_handlers(&mut self) {
         for action in self.0.iter_mut() {
             *action = Action { handler: action.is_ignore().into(), ..Action::default() };
         }
@@ -169,7 +169,7 @@ pub(in crate::kernel) struct ThreadSignals {
 }
 
 impl ThreadSignals {
-    pub fn inherit(creator: &ThreadSignals, has_own_stack: bool) -> ThreadSignals {
+    pub(crate) fn inherit(creator: &ThreadSignals, has_own_stack: bool) -> ThreadSignals {
         let stack = if has_own_stack { Stack::default() } else { creator.stack };
         ThreadSignals { mask: creator.mask, saved_mask: None, stack, fault: None }
     }

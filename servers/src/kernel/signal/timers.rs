@@ -26,7 +26,7 @@ pub(in crate::kernel) enum TimerId {
 }
 
 impl TimerId {
-    pub fn survives_exec(self) -> bool {
+    pub(crate) fn survives_exec(self) -> bool {
         matches!(self, TimerId::Interval(_))
     }
 }

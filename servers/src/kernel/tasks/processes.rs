@@ -98,7 +98,7 @@ impl Selection {
 
 impl Task {
     /// The first process of a new session.
-    pub fn leader(id: Id) -> Task {
+    pub(crate) fn leader(id: Id) -> Task {
         Task { family: Family { parent: INIT, group: id, session: id, ..Family::default() }, ..Task::default() }
     }
 }

@@ -32,7 +32,7 @@ pub(crate) struct Spare {
 
 impl Spare {
     /// Starts the program on a new machine that is like this one. Returns `None` if the program must not be copied.
-    pub fn start(like: &Machine, clocks: [Time; 2], mut launch: Launch) -> Option<Spare> {
+    pub(crate) fn start(like: &Machine, clocks: [Time; 2], mut launch: Launch) -> Option<Spare> {
         for (name, value) in VARIABLES {
             if launch.environment.iter().all(|(own, _)| own != name) {
                 launch.environment.push((name.into(), value.into()));
@@ -59,7 +59,7 @@ impl Spare {
     }
 
     /// Whether a start on this machine would find the same files.
-    pub fn fits(&self, Machine { files, .. }: &Machine) -> bool {
+    pub(crate) fn fits(&self, Machine { files, .. }: &Machine) -> bool {
         self.paths.iter().all(|path| {
             let names = names_of(path);
             let directory = || files.find(&names).ok().filter(|it| files.is_directory(*it));
@@ -67,7 +67,7 @@ impl Spare {
         })
     }
 
-    pub fn is_dead(&self) -> bool {
+    pub(crate) fn is_dead(&self) -> bool {
         self.machine.images.values().any(|image| image.space.process.integer(LOADER.start).is_err())
     }
 }

@@ -30,22 +30,22 @@ fn overlap(range: &Range<usize>, number: usize) -> (Range<usize>, Range<usize>) 
 }
 
 impl Content {
-    pub fn len(&self) -> usize {
+    pub(crate) fn len(&self) -> usize {
         self.length
     }
 
     /// The pages that may hold more than zeros, each with its position.
-    pub fn data(&self) -> impl DoubleEndedIterator<Item = (usize, &[u8])> {
+    pub(crate) fn data(&self) -> impl DoubleEndedIterator<Item = (usize, &[u8])> {
         let pages = self.pages.iter().filter(|(_, page)| !Arc::ptr_eq(page, &ZEROS));
         pages.map(|(number, page)| (number * PAGE, &page[..PAGE.min(self.length - number * PAGE)]))
     }
 
     /// The position behind which there are only zeros.
-    pub fn end_of_data(&self) -> usize {
+    pub(crate) fn end_of_data(&self) -> usize {
         self.data().next_back().map_or(0, |(start, page)| start + page.len())
     }
 
-    pub fn bytes_in_memory(&self) -> usize {
+    pub(crate) fn bytes_in_memory(&self) -> usize {
         self.data().count() * PAGE
     }
 
@@ -59,7 +59,7 @@ impl Content {
     }
 
     /// At most so many bytes from a position on.
-    pub fn read(&self, start: usize, most: usize) -> Vec<u8> {
+    pub(crate) fn read(&self, start: usize, most: usize) -> Vec<u8> {
         let range = start..start + most.min(self.length.saturating_sub(start));
         let mut bytes = vec![0; range.len()];
         for (number, page) in self.pages.range(numbers(&range)) {

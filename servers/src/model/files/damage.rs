@@ -26,7 +26,7 @@ pub(super) struct Records(VecDeque<Record>);
 
 impl Records {
     /// This place of a file is about to be overwritten.
-    pub fn add(&mut self, inode: Inode, sync: u64, place: Range<usize>, content: &Content) {
+    pub(super) fn add(&mut self, inode: Inode, sync: u64, place: Range<usize>, content: &Content) {
         if !place.is_empty() {
             let before = content.read(place.start, place.len());
             self.0.truncate(RECORDS_MAX - 1);

@@ -34,7 +34,7 @@ pub(crate) enum Scope {
 
 impl Scope {
     /// The sync that follows each write to a file with these flags.
-    pub fn of_writes(flags: i32) -> Option<Scope> {
+    pub(crate) fn of_writes(flags: i32) -> Option<Scope> {
         (flags & libc::O_DSYNC != 0).then_some(if flags & libc::O_SYNC == libc::O_SYNC {
             Scope::All
         } else {
@@ -89,7 +89,7 @@ pub(super) enum Operation {
 
 impl Operation {
     /// The names that change at once, each with what it stands for afterwards.
-    pub fn edits(&self) -> Vec<(&Name, Option<Inode>)> {
+    pub(super) fn edits(&self) -> Vec<(&Name, Option<Inode>)> {
         match self {
             Operation::Link(name, inode) => vec![(name, Some(*inode))],
             Operation::Remove(name) => vec![(name, None)],
@@ -99,7 +99,7 @@ impl Operation {
         }
     }
 
-    pub fn apply(&self, names: &mut Names) {
+    pub(super) fn apply(&self, names: &mut Names) {
         for (name, inode) in self.edits() {
             match inode {
                 Some(inode) => names.insert(name.clone(), inode),

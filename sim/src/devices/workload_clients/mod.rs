@@ -138,7 +138,7 @@ pub(crate) struct WorkloadClients {
 }
 
 impl WorkloadClients {
-    pub fn new(mut settings: Clients, config: &Config, keys: &Keys) -> Self {
+    pub(crate) fn new(mut settings: Clients, config: &Config, keys: &Keys) -> Self {
         let all_nodes = ReplicaSet::first(config.cluster.replicas);
         settings.nodes = Some(settings.nodes.and(all_nodes)).filter(|nodes| !nodes.is_empty()).unwrap_or(all_nodes);
         let (timing, run_key) = (config.workload.clone(), keys.draw(Domain::Operation, u64::MAX, 0, 0));
@@ -180,12 +180,12 @@ impl WorkloadClients {
         }
     }
 
-    pub fn recorder(&self) -> Option<&dyn Record> {
+    pub(crate) fn recorder(&self) -> Option<&dyn Record> {
         self.settings.recorder.as_deref()
     }
 
     /// Whether the clients have nothing left to do in this phase.
-    pub fn finished(&self) -> bool {
+    pub(crate) fn finished(&self) -> bool {
         self.all.iter().all(|client| client.waiting.is_none() && !self.has_work(client))
     }
 
@@ -194,7 +194,7 @@ impl WorkloadClients {
     }
 
     /// Schedules the next call of a client, if it is idle and has work. Returns the time of that call.
-    pub fn think(&mut self, keys: &Keys, now: Time, id: ClientId) -> Option<Time> {
+    pub(crate) fn think(&mut self, keys: &Keys, now: Time, id: ClientId) -> Option<Time> {
         let client = &self.all[id.index()];
         if client.waiting.is_some() || self.phase == RunPhase::ServiceCheck || !self.has_work(client) {
             return None;
@@ -209,12 +209,12 @@ impl WorkloadClients {
     }
 
     /// Each scheduled call comes later by this span.
-    pub fn postpone(&mut self, span: Time) {
+    pub(crate) fn postpone(&mut self, span: Time) {
         self.all.iter_mut().filter_map(|client| client.wake_at.as_mut()).for_each(|at| *at += span);
     }
 
     /// Begins the next call of a client if it is due. Returns the index of the call, its node and its request.
-    pub fn ask(
+    pub(crate) fn ask(
         &mut self,
         keys: &Keys,
         now: (Time, u64),
@@ -273,14 +273,14 @@ impl WorkloadClients {
     }
 
     /// The request whose reply the client waits for.
-    pub fn request(&self, id: ClientId) -> Option<Request> {
+    pub(crate) fn request(&self, id: ClientId) -> Option<Request> {
         let client = &self.all[id.index()];
         let payload = client.waiting.as_ref()?.payload.clone();
         Some(Request { client: id, session: client.session, number: client.number, payload })
     }
 
     /// The nodes to which a waiting client repeats its request; none if it gives up instead. `lasting` have a fault for good.
-    pub fn repeats_to(&self, id: ClientId, lasting: ReplicaSet) -> ReplicaSet {
+    pub(crate) fn repeats_to(&self, id: ClientId, lasting: ReplicaSet) -> ReplicaSet {
         let client = &self.all[id.index()];
         let needs = client.waiting.as_ref().and_then(|waiting| waiting.read).map(|read| read.needs);
         match (self.settings.no_answer, needs) {
@@ -291,21 +291,21 @@ impl WorkloadClients {
     }
 
     /// Counts one more message of a client's request. Returns a number that no other message of the client has.
-    pub fn message(&mut self, id: ClientId) -> u64 {
+    pub(crate) fn message(&mut self, id: ClientId) -> u64 {
         let client = &mut self.all[id.index()];
         client.waiting.iter_mut().for_each(|waiting| waiting.sent += 1);
         client::message(client.session, client.number, client.waiting.as_ref().map_or(0, |waiting| waiting.sent))
     }
 
     /// The time of the client's deadline, if an event for it has to be queued.
-    pub fn arm(&mut self, id: ClientId) -> Option<Time> {
+    pub(crate) fn arm(&mut self, id: ClientId) -> Option<Time> {
         let client = &mut self.all[id.index()];
         let deadline = client.waiting.as_ref()?.deadline;
         (!std::mem::replace(&mut client.is_timer_queued, true)).then_some(deadline)
     }
 
     /// Handles the event for a client's deadline. Returns whether the deadline has passed; the next one is then set.
-    pub fn has_timed_out(&mut self, now: Time, id: ClientId) -> bool {
+    pub(crate) fn has_timed_out(&mut self, now: Time, id: ClientId) -> bool {
         let client = &mut self.all[id.index()];
         client.is_timer_queued = false;
         let waiting = client.waiting.as_mut().filter(|waiting| waiting.deadline <= now);
@@ -313,13 +313,13 @@ impl WorkloadClients {
     }
 
     /// The call that a client waits for, if it has this session and number.
-    pub fn call_of(&self, id: ClientId, request: (u32, u32)) -> Option<usize> {
+    pub(crate) fn call_of(&self, id: ClientId, request: (u32, u32)) -> Option<usize> {
         let client = self.all.get(id.index()).filter(|client| (client.session, client.number) == request)?;
         Some(client.waiting.as_ref()?.call)
     }
 
     /// Ends the call that a client waits for. `from` has replied. Returns the call with its recorded outcome.
-    pub fn end(
+    pub(crate) fn end(
         &mut self,
         keys: &Keys,
         now: (Time, u64),
@@ -421,25 +421,25 @@ impl WorkloadClients {
     }
 
     /// The system goes back to an earlier state, and no session outlives that.
-    pub fn rewind(&mut self, between: [Time; 2]) {
+    pub(crate) fn rewind(&mut self, between: [Time; 2]) {
         self.settings.recorder.iter_mut().for_each(|recorder| recorder.rewind(between, &mut self.processes));
         (0..self.count()).for_each(|id| self.new_process(ClientId(id)));
     }
 
     /// Lets the client make its next calls without a pause.
-    pub fn burst(&mut self, id: ClientId, calls: u8) {
+    pub(crate) fn burst(&mut self, id: ClientId, calls: u8) {
         self.all[id.index()].burst += u32::from(calls);
     }
 
     /// The clients drop what is left of their shares.
-    pub fn stop(&mut self) {
+    pub(crate) fn stop(&mut self) {
         self.is_stopped = true;
         self.load(0);
         self.all.iter_mut().for_each(|client| client.unasked = 0);
     }
 
     /// The faults have ended.
-    pub fn heal(&mut self) {
+    pub(crate) fn heal(&mut self) {
         (self.phase, self.silent_until) = (RunPhase::Heal, 0);
         self.load(0);
         let least = u32::from(self.settings.recorder.is_some());

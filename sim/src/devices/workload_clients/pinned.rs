@@ -15,7 +15,7 @@ const STEPLESS_TURN: u64 = 1 << 32;
 
 impl WorkloadClients {
     /// Takes the place of [`WorkloadClients::think`] for what is `left` of the time of the faults.
-    pub fn wait_for_pin(&mut self, id: ClientId, feed: &StepFeed, left: Range<Time>) -> Option<Time> {
+    pub(crate) fn wait_for_pin(&mut self, id: ClientId, feed: &StepFeed, left: Range<Time>) -> Option<Time> {
         let (client, pin) = (&mut self.all[id.index()], feed.next_of(id).and_then(|step| step.pin));
         if pin.is_none() {
             client.unasked = 0;

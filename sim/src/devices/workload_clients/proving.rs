@@ -42,7 +42,7 @@ pub(crate) enum Unproven {
 
 impl WorkloadClients {
     /// The final reads have found nothing. The nodes `lasting` have a fault for good.
-    pub fn begin_proof(&mut self, bound: Time, lasting: ReplicaSet) {
+    pub(crate) fn begin_proof(&mut self, bound: Time, lasting: ReplicaSet) {
         let Some(recorder) = &mut self.settings.recorder else { return };
         recorder.freeze();
         let start = recorder.count();
@@ -62,7 +62,7 @@ impl WorkloadClients {
     }
 
     /// Schedules the next call of the proof, unless that is over.
-    pub fn prove(&mut self, now: Time) -> Option<ProofStep> {
+    pub(crate) fn prove(&mut self, now: Time) -> Option<ProofStep> {
         let (proof, recorder) = (self.proof.as_mut()?, self.settings.recorder.as_mut()?);
         let before = std::mem::replace(&mut proof.next, recorder.prove(&proof.setting));
         let (_, progress) = proof.next.filter(|_| recorder.count() < proof.setting.start + CALLS_MAX)?;
@@ -81,7 +81,7 @@ impl WorkloadClients {
     }
 
     /// What the proof lacks at its deadline.
-    pub fn unproven(&self) -> Option<Unproven> {
+    pub(crate) fn unproven(&self) -> Option<Unproven> {
         let (proof, recorder) = (self.proof.as_ref()?, self.recorder()?);
         let (_, progress) = proof.next?;
         if recorder.count() >= proof.setting.start + CALLS_MAX {

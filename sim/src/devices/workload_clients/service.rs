@@ -74,7 +74,7 @@ impl WorkloadClients {
     }
 
     /// The clients that wait for one of these nodes.
-    pub fn waiting_at(&self, nodes: ReplicaSet) -> Vec<ClientId> {
+    pub(crate) fn waiting_at(&self, nodes: ReplicaSet) -> Vec<ClientId> {
         let waits = |id: &ClientId| self.all[id.index()].waiting.is_some() && nodes.has(self.all[id.index()].node);
         (0..self.count()).map(ClientId).filter(waits).collect()
     }

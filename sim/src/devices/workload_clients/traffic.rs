@@ -17,7 +17,7 @@ pub(super) struct Load {
 
 impl Load {
     /// The kinds that the next call of the load should not have. A read may return all that was written, so reads get ever rarer.
-    pub fn avoided(&mut self, keys: &Keys) -> &[u64] {
+    pub(super) fn avoided(&mut self, keys: &Keys) -> &[u64] {
         self.calls += 1;
         let draw = keys.draw(Domain::Operation, u64::MAX, self.calls, 1);
         if below(draw, 4 + self.calls / 64) == 0 { &[] } else { &self.reads }
@@ -25,12 +25,12 @@ impl Load {
 }
 
 impl WorkloadClients {
-    pub fn count(&self) -> u16 {
+    pub(crate) fn count(&self) -> u16 {
         self.timing.clients
     }
 
     /// Adds clients until there are so many. Together they ask as often as the earlier ones did.
-    pub fn grow(&mut self, count: u16) {
+    pub(crate) fn grow(&mut self, count: u16) {
         let (before, after) = (self.count(), count.clamp(self.count(), CLIENTS_MAX as u16));
         // A unique value is computed from the number of clients, so all go on above the highest one so far.
         let highest = self.all.iter().map(|client| client.values).max().unwrap_or(0) * u64::from(before);
@@ -48,7 +48,7 @@ impl WorkloadClients {
     }
 
     /// Each client makes so many more calls without a pause. Those that are idle make them at this node.
-    pub fn rush(&mut self, node: ReplicaId, calls: u32) {
+    pub(crate) fn rush(&mut self, node: ReplicaId, calls: u32) {
         for id in (0..self.count()).map(ClientId) {
             let client = &mut self.all[id.index()];
             (client.burst, client.unasked, client.failures) = (client.burst + calls, client.unasked + calls, 0);
@@ -59,7 +59,7 @@ impl WorkloadClients {
     }
 
     /// The clients together make so many calls without a pause, in the place of what is left of an earlier load.
-    pub fn load(&mut self, calls: u32) {
+    pub(crate) fn load(&mut self, calls: u32) {
         let count = u32::from(self.count());
         (0..).zip(&mut self.all).for_each(|(id, client)| client.load = calls / count + u32::from(id < calls % count));
         if let Some(recorder) = self.recorder().filter(|_| calls > 0) {
@@ -68,7 +68,7 @@ impl WorkloadClients {
     }
 
     /// A reply of this size has arrived.
-    pub fn count_reply(&mut self, bytes: usize) {
+    pub(crate) fn count_reply(&mut self, bytes: usize) {
         self.load.reply_bytes += bytes;
         if self.load.reply_bytes > REPLY_BYTES_MAX {
             self.load(0);

@@ -112,21 +112,21 @@ pub(crate) struct Falsifier<M> {
 }
 
 impl<M: Clone> Falsifier<M> {
-    pub fn new() -> Self {
+    pub(crate) fn new() -> Self {
         Falsifier { armed: Vec::new(), known: VecDeque::new(), work: Cell::new(0), falsified: Vec::new() }
     }
 
-    pub fn arm(&mut self, liars: ReplicaSet, lie: DerivedLie) {
+    pub(crate) fn arm(&mut self, liars: ReplicaSet, lie: DerivedLie) {
         self.armed.extend(liars.iter().map(|liar| (liar, lie)));
     }
 
     /// Removes the lies that were not told yet.
-    pub fn heal(&mut self) {
+    pub(crate) fn heal(&mut self) {
         self.armed.clear();
     }
 
     /// Keeps a message. Of a broadcast, one copy is kept.
-    pub fn remember(&mut self, liar: ReplicaId, sent: Option<(u64, MessageKind)>, message: &M) {
+    pub(crate) fn remember(&mut self, liar: ReplicaId, sent: Option<(u64, MessageKind)>, message: &M) {
         if sent.is_none() || self.known.back().is_none_or(|last| last.sent != sent) {
             if self.known.len() == KNOWN_MAX {
                 self.known.pop_front();
@@ -136,7 +136,7 @@ impl<M: Clone> Falsifier<M> {
     }
 
     /// Changes a message by all lies that apply to it. Returns them, each with its amount.
-    pub fn falsify(
+    pub(crate) fn falsify(
         &mut self,
         how: &DerivedLies<M>,
         (liar, to, kind): (&Liar, ReplicaId, MessageKind),

@@ -21,7 +21,7 @@ pub(super) struct Ledger {
 }
 
 impl Ledger {
-    pub fn add(&mut self, vote: Vote, signers: ReplicaSet, at: ReplicaId) {
+    pub(super) fn add(&mut self, vote: Vote, signers: ReplicaSet, at: ReplicaId) {
         let place = self.tallies.iter().rposition(|tally| tally.vote == vote).unwrap_or_else(|| {
             self.tallies.push(Tally { vote, signers, known: [ReplicaSet::default(); REPLICAS_MAX] });
             self.tallies.len() - 1
@@ -31,40 +31,45 @@ impl Ledger {
     }
 
     /// The signers of a vote that this replica knows, or that any does.
-    pub fn signers(&self, vote: Vote, at: Option<ReplicaId>) -> ReplicaSet {
+    pub(super) fn signers(&self, vote: Vote, at: Option<ReplicaId>) -> ReplicaSet {
         let tally = self.tallies.iter().rfind(|tally| tally.vote == vote);
         tally.map(|tally| at.map_or(tally.signers, |id| tally.known[id.index()])).unwrap_or_default()
     }
 
     /// The validators of which this replica knows any such vote.
-    pub fn known(&self, at: ReplicaId, is_wanted: impl Fn(Vote) -> bool) -> ReplicaSet {
+    pub(super) fn known(&self, at: ReplicaId, is_wanted: impl Fn(Vote) -> bool) -> ReplicaSet {
         let tallies = self.tallies.iter().filter(|tally| is_wanted(tally.vote));
         tallies.map(|tally| tally.known[at.index()]).fold(ReplicaSet::default(), ReplicaSet::or)
     }
 
     /// The signers of a vote for a replica that may count a vote of its own which has not left it yet.
-    pub fn counted(&self, vote: Vote, id: ReplicaId) -> ReplicaSet {
+    pub(super) fn counted(&self, vote: Vote, id: ReplicaId) -> ReplicaSet {
         let own = ReplicaSet(u8::from(self.conflict(id, vote).is_none()) << id.0);
         self.signers(vote, Some(id)).or(own)
     }
 
-    pub fn votes_of(&self, id: ReplicaId) -> impl Iterator<Item = Vote> {
+    pub(super) fn votes_of(&self, id: ReplicaId) -> impl Iterator<Item = Vote> {
         self.tallies.iter().filter(move |tally| tally.signers.has(id)).map(|tally| tally.vote)
     }
 
     /// What else a validator has signed in the same stage of a round.
-    pub fn conflict(&self, id: ReplicaId, vote: Vote) -> Option<Vote> {
+    pub(super) fn conflict(&self, id: ReplicaId, vote: Vote) -> Option<Vote> {
         self.votes_of(id).find(|other| (other.round, other.stage) == (vote.round, vote.stage) && *other != vote)
     }
 
     /// A validator's last precommit for a value before a round.
-    pub fn lock(&self, id: ReplicaId, before: u32) -> Option<Vote> {
+    pub(super) fn lock(&self, id: ReplicaId, before: u32) -> Option<Vote> {
         self.votes_of(id).filter(|it| it.stage == Stage::Precommit && it.value.is_some() && it.round < before).max()
     }
 
     /// A lock of a validator and its prevote for another value, from round `first` on, without a quorum's prevotes for that value
     /// between them.
-    pub fn broken_lock(&self, id: ReplicaId, first: u32, is_quorum: impl Fn(Vote) -> bool) -> Option<(Vote, Vote)> {
+    pub(super) fn broken_lock(
+        &self,
+        id: ReplicaId,
+        first: u32,
+        is_quorum: impl Fn(Vote) -> bool,
+    ) -> Option<(Vote, Vote)> {
         let mut prevotes =
             self.votes_of(id).filter(|it| it.stage == Stage::Prevote && it.value.is_some() && it.round >= first);
         prevotes.find_map(|prevote| {
@@ -78,7 +83,7 @@ impl Ledger {
     }
 
     /// The validators that the votes at correct replicas convict.
-    pub fn culprits(&self, weights: Weights) -> ReplicaSet {
+    pub(super) fn culprits(&self, weights: Weights) -> ReplicaSet {
         let is_quorum = |vote| weights.is_quorum(self.signers(vote, None));
         let mut culprits = ReplicaSet::default();
         for id in weights.validators() {

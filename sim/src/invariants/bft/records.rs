@@ -27,12 +27,12 @@ pub(super) struct Records {
 }
 
 impl Records {
-    pub fn input(&mut self, context: &Context<'_>, syncs: &Syncs, leads: Leads) {
+    pub(super) fn input(&mut self, context: &Context<'_>, syncs: &Syncs, leads: Leads) {
         self.inputs.push((context.id, leads, syncs.moment(context.id, context.seen.event)));
         self.inputs.retain(|(id, _, moment)| !syncs.covers(*id, *moment));
     }
 
-    pub fn signs(&self, context: &Context<'_>, syncs: &Syncs, vote: Vote) -> Found {
+    pub(super) fn signs(&self, context: &Context<'_>, syncs: &Syncs, vote: Vote) -> Found {
         let (id, needed) = (context.id, [Leads::Round(vote.height, vote.round), Leads::Vote(vote)]);
         self.inputs
             .iter()

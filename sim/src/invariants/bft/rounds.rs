@@ -23,11 +23,17 @@ pub(super) struct Rounds {
 }
 
 impl Rounds {
-    pub fn new(is_tendermint: bool) -> Self {
+    pub(super) fn new(is_tendermint: bool) -> Self {
         Rounds { is_tendermint, ..Rounds::default() }
     }
 
-    pub fn enters(&mut self, context: &Context<'_>, ledger: &Ledger, weights: Weights, next: (u64, u32)) -> Found {
+    pub(super) fn enters(
+        &mut self,
+        context: &Context<'_>,
+        ledger: &Ledger,
+        weights: Weights,
+        next: (u64, u32),
+    ) -> Found {
         let (id, (height, round)) = (context.id, next);
         let before = self.reached[id.index()];
         self.reached[id.index()] = next.max(before);
@@ -70,7 +76,7 @@ impl Rounds {
         )
     }
 
-    pub fn signs(&self, context: &Context<'_>, ledger: &Ledger, weights: Weights, vote: Vote) -> Found {
+    pub(super) fn signs(&self, context: &Context<'_>, ledger: &Ledger, weights: Weights, vote: Vote) -> Found {
         if !self.is_tendermint || (vote.stage, vote.value) != (Stage::Precommit, None) {
             return None;
         }

@@ -40,11 +40,11 @@ impl Invariant for Durability {
 
 impl Durability {
     /// Whether correct replicas have committed all that clients were told.
-    pub fn is_backed(&self, cluster_view: &ClusterView) -> bool {
+    pub(crate) fn is_backed(&self, cluster_view: &ClusterView) -> bool {
         self.told <= cluster_view.committed.len() as u64
     }
 
-    pub fn answered(&mut self, answered: &Answered<'_>) -> Option<Box<Violation>> {
+    pub(crate) fn answered(&mut self, answered: &Answered<'_>) -> Option<Box<Violation>> {
         let position = answered.answer.position;
         self.told = self.told.max(position);
         let committed = answered.cluster_view.committed.len() as u64;
@@ -59,7 +59,7 @@ impl Durability {
         )
     }
 
-    pub fn finish(&self, at: Time, event: u64, cluster_view: &ClusterView) -> Option<Box<Violation>> {
+    pub(crate) fn finish(&self, at: Time, event: u64, cluster_view: &ClusterView) -> Option<Box<Violation>> {
         let violation = |rule, replicas, expected, seen| {
             Some(Box::new(Violation { invariant: NAME, rule, at, event, replicas, expected, seen }))
         };

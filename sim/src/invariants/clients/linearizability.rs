@@ -118,7 +118,7 @@ impl Linearizability {
         None
     }
 
-    pub fn answered(&mut self, answered: &Answered<'_>) -> Option<Box<Violation>> {
+    pub(crate) fn answered(&mut self, answered: &Answered<'_>) -> Option<Box<Violation>> {
         let Answered { seen, cluster_view, history, asked, answer } = *answered;
         let Some(asked) = asked else {
             return answered.violation(

@@ -148,11 +148,11 @@ impl Invariant for ScrubCompleteness {
 }
 
 impl ScrubCompleteness {
-    pub fn held_up(&mut self, replicas: ReplicaSet) {
+    pub(crate) fn held_up(&mut self, replicas: ReplicaSet) {
         self.conditions.held_up(replicas);
     }
 
-    pub fn healed(&mut self, at: Time) {
+    pub(crate) fn healed(&mut self, at: Time) {
         self.conditions.healed(at);
     }
 
@@ -166,7 +166,7 @@ impl ScrubCompleteness {
     }
 
     /// Checks at the end of the run whether a tour is overdue.
-    pub fn finish(&mut self, at: Time, event: u64, cluster_view: &ClusterView) -> Option<Box<Violation>> {
+    pub(crate) fn finish(&mut self, at: Time, event: u64, cluster_view: &ClusterView) -> Option<Box<Violation>> {
         if !self.on {
             return None;
         }

@@ -116,11 +116,11 @@ impl Invariant for ScrubRepair {
 }
 
 impl ScrubRepair {
-    pub fn held_up(&mut self, replicas: ReplicaSet) {
+    pub(crate) fn held_up(&mut self, replicas: ReplicaSet) {
         self.conditions.held_up(replicas);
     }
 
-    pub fn healed(&mut self, at: Time) {
+    pub(crate) fn healed(&mut self, at: Time) {
         self.misreading = ReplicaSet::default();
         self.conditions.healed(at);
     }

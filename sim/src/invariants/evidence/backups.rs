@@ -32,13 +32,13 @@ pub(super) struct Backups {
 }
 
 impl Backups {
-    pub fn new(config: &Config) -> Self {
+    pub(super) fn new(config: &Config) -> Self {
         let bound = config.cluster.view_change_timeout;
         let guaranteed = config.network.loss == 0 && 8 * config.sync_max() <= bound;
         Backups { bound: guaranteed.then_some(bound), goals: [None; REPLICAS_MAX], installed: [0; REPLICAS_MAX] }
     }
 
-    pub fn observe(&mut self, context: &Context<'_>) -> Option<Box<Violation>> {
+    pub(super) fn observe(&mut self, context: &Context<'_>) -> Option<Box<Violation>> {
         let Context { id, me, cluster_view, seen, .. } = *context;
         let (bound, goal) = (self.bound?, &mut self.goals[id.index()]);
         let (view, op) = match seen.what {

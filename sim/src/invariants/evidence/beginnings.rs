@@ -21,7 +21,7 @@ pub(super) struct Beginnings {
 }
 
 impl Beginnings {
-    pub fn new(config: &Config, profile: &Profile) -> Self {
+    pub(super) fn new(config: &Config, profile: &Profile) -> Self {
         let bound = config.cluster.view_change_timeout / 4;
         let promised = profile.family() == Some(Family::Raft) && profile.has(Feature::SettledLogs);
         Beginnings {
@@ -30,7 +30,7 @@ impl Beginnings {
         }
     }
 
-    pub fn observe(&mut self, context: &Context<'_>) -> Option<Box<Violation>> {
+    pub(super) fn observe(&mut self, context: &Context<'_>) -> Option<Box<Violation>> {
         let Context { id, me, cluster_view, seen, .. } = *context;
         let (bound, started) = (self.bound?, &mut self.started[id.index()]);
         match seen.what {

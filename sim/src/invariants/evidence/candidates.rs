@@ -32,7 +32,7 @@ pub(super) struct Candidates {
 }
 
 impl Candidates {
-    pub fn new(config: &Config, profile: &Profile) -> Self {
+    pub(super) fn new(config: &Config, profile: &Profile) -> Self {
         let bound = config.cluster.view_change_timeout / 2;
         let guaranteed = profile.family() == Some(Family::Raft) && 8 * config.sync_max() <= bound;
         let judged = ReplicaSet::first(if guaranteed { config.cluster.replicas } else { 0 });
@@ -40,7 +40,7 @@ impl Candidates {
     }
 
     /// A replica asks another one for its vote.
-    pub fn asks(&mut self, from: ReplicaId, to: ReplicaId, at: Time, cluster_view: &ClusterView) {
+    pub(super) fn asks(&mut self, from: ReplicaId, to: ReplicaId, at: Time, cluster_view: &ClusterView) {
         let (me, requests) = (&cluster_view.replicas[from.index()], &mut self.requests[from.index()]);
         let is_settled = at - self.changed[from.index()] >= self.bound;
         if requests.is_none() && self.judged.has(from) && is_settled {
@@ -53,7 +53,7 @@ impl Candidates {
         }
     }
 
-    pub fn observe(&mut self, context: &Context<'_>) -> Option<Box<Violation>> {
+    pub(super) fn observe(&mut self, context: &Context<'_>) -> Option<Box<Violation>> {
         let Context { id, me, seen, .. } = *context;
         let requests = &mut self.requests[id.index()];
         match seen.what {

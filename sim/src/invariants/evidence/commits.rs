@@ -36,7 +36,7 @@ pub(super) struct Commits {
 }
 
 impl Commits {
-    pub fn observe(
+    pub(super) fn observe(
         &mut self,
         context: &Context<'_>,
         family: Family,

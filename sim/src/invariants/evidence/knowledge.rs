@@ -58,21 +58,21 @@ pub(super) struct Knowledge {
 
 impl Knowledge {
     /// The most that `from` has told `to`.
-    pub fn told(&self, to: ReplicaId, from: ReplicaId) -> Told {
+    pub(super) fn told(&self, to: ReplicaId, from: ReplicaId) -> Told {
         self.told[to.index()][from.index()]
     }
 
     /// The highest acknowledgement of a replica: its view and its op.
-    pub fn acknowledged(&self, id: ReplicaId) -> (u64, u64) {
+    pub(super) fn acknowledged(&self, id: ReplicaId) -> (u64, u64) {
         self.acknowledged[id.index()]
     }
 
     /// The latest moment after which a quorum still followed some replica, as far as this one can know.
-    pub fn confirmed(&self, id: ReplicaId) -> u64 {
+    pub(super) fn confirmed(&self, id: ReplicaId) -> u64 {
         self.confirmed[id.index()]
     }
 
-    pub fn observe(&mut self, context: &Context<'_>) {
+    pub(super) fn observe(&mut self, context: &Context<'_>) {
         let highest = &mut self.acknowledged[context.id.index()];
         match context.seen.what {
             Observation::Acknowledged { view, op, .. } => *highest = (view, op).max(*highest),
@@ -84,7 +84,7 @@ impl Knowledge {
         }
     }
 
-    pub fn sent(&mut self, from: ReplicaId, to: ReplicaId, event: u64, cluster_view: &ClusterView) {
+    pub(super) fn sent(&mut self, from: ReplicaId, to: ReplicaId, event: u64, cluster_view: &ClusterView) {
         if self.stamps.len() == MESSAGES_KEPT {
             self.stamps.pop_front();
             self.first += 1;
@@ -92,7 +92,14 @@ impl Knowledge {
         self.stamps.push_back(self.stamp(from, to, event, cluster_view));
     }
 
-    pub fn delivered(&mut self, from: ReplicaId, to: ReplicaId, number: u32, event: u64, by: &ClusterView) -> Sender {
+    pub(super) fn delivered(
+        &mut self,
+        from: ReplicaId,
+        to: ReplicaId,
+        number: u32,
+        event: u64,
+        by: &ClusterView,
+    ) -> Sender {
         let kept = number.checked_sub(self.first).and_then(|place| self.stamps.get(place as usize)).copied();
         let stamp = kept.unwrap_or_else(|| {
             let mut stamp = Stamp { view: u64::MAX, ..self.stamp(from, to, event, by) };
@@ -115,7 +122,7 @@ impl Knowledge {
     }
 
     /// Brings [`Knowledge::confirmed`] up to date with the answers that a replica has. Its quorums confirm no moment after `last`.
-    pub fn confirm(&mut self, id: ReplicaId, (event, last): (u64, u64), is_quorum: impl Fn(ReplicaSet) -> bool) {
+    pub(super) fn confirm(&mut self, id: ReplicaId, (event, last): (u64, u64), is_quorum: impl Fn(ReplicaSet) -> bool) {
         let mut echoes = self.told[id.index()].map(|told| told.echo);
         echoes[id.index()] = event;
         let confirmed = &mut self.confirmed[id.index()];

@@ -45,7 +45,7 @@ pub(super) struct Leaders {
 }
 
 impl Leaders {
-    pub fn new(config: &Config, profile: &Profile) -> Self {
+    pub(super) fn new(config: &Config, profile: &Profile) -> Self {
         let cluster = &config.cluster;
         let gap_max = cluster.view_change_timeout / 4;
         Leaders {
@@ -64,7 +64,7 @@ impl Leaders {
         }
     }
 
-    pub fn delivered(&mut self, sender: Sender, id: ReplicaId, kind: MessageKind, at: Time, by: &ClusterView) {
+    pub(super) fn delivered(&mut self, sender: Sender, id: ReplicaId, kind: MessageKind, at: Time, by: &ClusterView) {
         let me = &by.replicas[id.index()];
         if sender.view > me.view && kind != MessageKind::StartViewChange {
             self.overtaken[id.index()] = Some(at);
@@ -85,7 +85,7 @@ impl Leaders {
         *heard = Some((since, at));
     }
 
-    pub fn observe(&mut self, context: &Context<'_>) -> Option<Box<Violation>> {
+    pub(super) fn observe(&mut self, context: &Context<'_>) -> Option<Box<Violation>> {
         let me = context.id.index();
         match context.seen.what {
             Observation::Injected { fault: Fault::Transfer } => self.guaranteed = false,

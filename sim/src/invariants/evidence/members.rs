@@ -41,7 +41,7 @@ pub(super) struct Members {
 }
 
 impl Members {
-    pub fn new(config: &Config) -> Self {
+    pub(super) fn new(config: &Config) -> Self {
         // Libraries raise an election timeout that is too close to their heartbeats.
         let timeout = config.cluster.view_change_timeout.max(4 * config.cluster.heartbeat);
         let is_guaranteed = config.clock.drift_max <= 10_000 && 8 * config.sync_max() <= timeout;
@@ -54,16 +54,16 @@ impl Members {
         }
     }
 
-    pub fn delivered(&mut self, to: ReplicaId, at: Time) {
+    pub(super) fn delivered(&mut self, to: ReplicaId, at: Time) {
         self.idle[to.index()] = Some(at);
     }
 
     /// A replica asks for a vote or a pre-vote.
-    pub fn asks(&mut self, from: ReplicaId) {
+    pub(super) fn asks(&mut self, from: ReplicaId) {
         self.idle[from.index()] = None;
     }
 
-    pub fn observe(&mut self, context: &Context<'_>, starved: ReplicaSet) -> Option<Box<Violation>> {
+    pub(super) fn observe(&mut self, context: &Context<'_>, starved: ReplicaSet) -> Option<Box<Violation>> {
         let Context { id, me, cluster_view, seen, .. } = *context;
         self.idle[id.index()] = self.idle[id.index()].map(|_| seen.at);
         let is_outside = || !self.receiving.has(id) && !may_lead(id, cluster_view);

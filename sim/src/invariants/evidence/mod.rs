@@ -96,7 +96,7 @@ pub(in crate::invariants) struct Evidence {
 
 impl Evidence {
     /// `None` if the profile names no family.
-    pub fn new(profile: &Profile, config: &Config) -> Option<Self> {
+    pub(super) fn new(profile: &Profile, config: &Config) -> Option<Self> {
         Some(Evidence {
             family: profile.family()?,
             cluster: config.cluster.clone(),
@@ -120,7 +120,7 @@ impl Evidence {
     }
 
     /// Checks an observation of a replica. Each part sees it, whatever the others find.
-    pub fn observe(&mut self, context: &Context<'_>, syncs: &Syncs) -> [Option<Box<Violation>>; 11] {
+    pub(super) fn observe(&mut self, context: &Context<'_>, syncs: &Syncs) -> [Option<Box<Violation>>; 11] {
         let (event, reconfigured) = (context.seen.event, &mut self.reconfigured[context.id.index()]);
         match context.seen.what {
             Observation::Injected { fault: Fault::Starvation } => self.starved.insert(context.id),
@@ -168,19 +168,19 @@ impl Evidence {
     }
 
     /// Notes an observation of a client.
-    pub fn observe_client(&mut self, seen: &Seen) {
+    pub(super) fn observe_client(&mut self, seen: &Seen) {
         if let Observation::Invoked { client, session, number, operation } = seen.what {
             self.reads.invoked(client, (session, number), seen.event, operation.writes());
         }
     }
 
     /// A request that is not executed yet reaches a replica.
-    pub fn asked(&mut self, id: ReplicaId, at: Time, cluster_view: &ClusterView) {
+    pub(super) fn asked(&mut self, id: ReplicaId, at: Time, cluster_view: &ClusterView) {
         self.requests.asked(id, at, cluster_view);
     }
 
     /// A replica sends the next message.
-    pub fn sent(
+    pub(super) fn sent(
         &mut self,
         (from, to, kind): (ReplicaId, ReplicaId, MessageKind),
         (at, event): (Time, u64),
@@ -204,7 +204,7 @@ impl Evidence {
     }
 
     /// The message with this number arrives.
-    pub fn delivered(
+    pub(super) fn delivered(
         &mut self,
         (from, to, kind): (ReplicaId, ReplicaId, MessageKind),
         number: u32,
@@ -219,7 +219,7 @@ impl Evidence {
     }
 
     /// Checks a reply to a request that is not in the log.
-    pub fn replied(
+    pub(super) fn replied(
         &mut self,
         id: ReplicaId,
         reply: &Reply,
@@ -235,12 +235,12 @@ impl Evidence {
     }
 
     /// The state in which a Raft has stalled, if it is a familiar one.
-    pub fn diagnose(&self, cluster_view: &ClusterView) -> Option<&'static str> {
+    pub(super) fn diagnose(&self, cluster_view: &ClusterView) -> Option<&'static str> {
         if self.family == Family::Raft { self.stalls.diagnose(&self.cluster, cluster_view) } else { None }
     }
 
     /// The state in which a Paxos breaks this rule, if it is a familiar one.
-    pub fn diagnose_ballots(&self, rule: &str, cluster_view: &ClusterView) -> Option<&'static str> {
+    pub(super) fn diagnose_ballots(&self, rule: &str, cluster_view: &ClusterView) -> Option<&'static str> {
         if self.family == Family::Paxos { ballots::diagnose(rule, &self.cluster, cluster_view) } else { None }
     }
 

@@ -62,7 +62,7 @@ pub(super) struct Promises {
 }
 
 impl Promises {
-    pub fn delivered(&mut self, sender: Sender, to: ReplicaId, event: u64, senders_view: u64) {
+    pub(super) fn delivered(&mut self, sender: Sender, to: ReplicaId, event: u64, senders_view: u64) {
         let heard = &mut self.replicas[to.index()].heard[sender.id.index()];
         if sender.view == u64::MAX {
             // The message is too old to know its view.
@@ -72,7 +72,7 @@ impl Promises {
         }
     }
 
-    pub fn observe(&mut self, context: &Context<'_>, syncs: &Syncs) -> Option<Box<Violation>> {
+    pub(super) fn observe(&mut self, context: &Context<'_>, syncs: &Syncs) -> Option<Box<Violation>> {
         let Context { id, me, seen, .. } = *context;
         let (now, is_durable) = (syncs.moment(id, seen.event), |moment| syncs.covers(id, moment));
         let state = &mut self.replicas[id.index()];

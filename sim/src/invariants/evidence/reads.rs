@@ -29,19 +29,19 @@ pub(super) struct Reads {
 }
 
 impl Reads {
-    pub fn observe(&mut self, context: &Context<'_>) {
+    pub(super) fn observe(&mut self, context: &Context<'_>) {
         if let Observation::ViewStarted { view, op, primary: true, .. } = context.seen.what {
             self.started[context.id.index()] = (view, op, context.seen.event);
         }
     }
 
-    pub fn invoked(&mut self, client: ClientId, request: (u32, u32), event: u64, writes: bool) {
+    pub(super) fn invoked(&mut self, client: ClientId, request: (u32, u32), event: u64, writes: bool) {
         self.sent.resize(self.sent.len().max(client.index() + 1), None);
         self.sent[client.index()] = (!writes).then_some((request, event));
     }
 
     /// `confirmed` is the latest moment after which the replica can know of a quorum's answers; `None` if it needs none.
-    pub fn replied(
+    pub(super) fn replied(
         &self,
         id: ReplicaId,
         reply: &Reply,

@@ -37,7 +37,7 @@ pub(super) struct Requests {
 }
 
 impl Requests {
-    pub fn new(config: &Config, profile: &Profile) -> Self {
+    pub(super) fn new(config: &Config, profile: &Profile) -> Self {
         let bound = config.cluster.view_change_timeout;
         let promised = profile.has(Feature::Forwarding) && profile.has(Feature::MessageKinds);
         // A backup that answers reads asks for them by another message.
@@ -46,7 +46,7 @@ impl Requests {
     }
 
     /// A request that is not executed yet reaches a replica.
-    pub fn asked(&mut self, id: ReplicaId, at: Time, cluster_view: &ClusterView) {
+    pub(super) fn asked(&mut self, id: ReplicaId, at: Time, cluster_view: &ClusterView) {
         let primary = cluster_view.primary.map(|primary| &cluster_view.replicas[primary.index()]);
         // The request may be committed already. A backup that executes it sooner answers it by itself.
         if primary.is_some_and(|primary| primary.executed < primary.commit) {
@@ -61,11 +61,11 @@ impl Requests {
         }
     }
 
-    pub fn forwarded(&mut self, id: ReplicaId) {
+    pub(super) fn forwarded(&mut self, id: ReplicaId) {
         self.silences[id.index()] = None;
     }
 
-    pub fn observe(&mut self, context: &Context<'_>) -> Option<Box<Violation>> {
+    pub(super) fn observe(&mut self, context: &Context<'_>) -> Option<Box<Violation>> {
         let Context { id, me, cluster_view, seen, .. } = *context;
         let (bound, silence) = (self.bound?, &mut self.silences[id.index()]);
         match seen.what {

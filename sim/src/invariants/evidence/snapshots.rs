@@ -26,7 +26,7 @@ pub(super) struct Snapshots {
 }
 
 impl Snapshots {
-    pub fn new(config: &Config) -> Self {
+    pub(super) fn new(config: &Config) -> Self {
         let cluster = &config.cluster;
         let guaranteed = 8 * config.sync_max() <= cluster.view_change_timeout;
         Snapshots {
@@ -37,7 +37,7 @@ impl Snapshots {
         }
     }
 
-    pub fn observe(&mut self, context: &Context<'_>) -> Option<Box<Violation>> {
+    pub(super) fn observe(&mut self, context: &Context<'_>) -> Option<Box<Violation>> {
         let Context { id, me, seen, .. } = *context;
         let (overdue, busy_until) = (&mut self.overdue[id.index()], &mut self.busy_until[id.index()]);
         match seen.what {

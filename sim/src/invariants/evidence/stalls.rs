@@ -38,7 +38,7 @@ pub(super) struct Stalls {
 }
 
 impl Stalls {
-    pub fn observe(&mut self, context: &Context<'_>) {
+    pub(super) fn observe(&mut self, context: &Context<'_>) {
         match context.seen.what {
             Observation::DiskReplaced => self.replaced.insert(context.id),
             Observation::StateInstalled { .. } if !context.me.loading => {
@@ -54,26 +54,26 @@ impl Stalls {
         }
     }
 
-    pub fn sends_snapshot(&mut self, from: ReplicaId, cluster_view: &ClusterView) {
+    pub(super) fn sends_snapshot(&mut self, from: ReplicaId, cluster_view: &ClusterView) {
         let view = cluster_view.replicas[from.index()].view;
         if cluster_view.healed && view > self.snapshots.0 {
             self.snapshots = (view, self.snapshots.1 + 1);
         }
     }
 
-    pub fn sends_heartbeat(&mut self, to: ReplicaId, cluster_view: &ClusterView) {
+    pub(super) fn sends_heartbeat(&mut self, to: ReplicaId, cluster_view: &ClusterView) {
         if cluster_view.healed {
             self.led.insert(to);
         }
     }
 
-    pub fn sends_as_leader(&mut self, from: ReplicaId, cluster_view: &ClusterView) {
+    pub(super) fn sends_as_leader(&mut self, from: ReplicaId, cluster_view: &ClusterView) {
         if cluster_view.healed {
             self.leading.insert(from);
         }
     }
 
-    pub fn diagnose(&self, cluster: &Cluster, cluster_view: &ClusterView) -> Option<&'static str> {
+    pub(super) fn diagnose(&self, cluster: &Cluster, cluster_view: &ClusterView) -> Option<&'static str> {
         let state = |id: ReplicaId| &cluster_view.replicas[id.index()];
         let up = those(cluster, |id| state(id).up && !state(id).loading);
         let inside = up.and(those(cluster, |id| cluster_view.configuration(state(id)).has(id)));

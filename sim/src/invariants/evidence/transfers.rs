@@ -27,7 +27,7 @@ pub(super) struct Transfers {
 }
 
 impl Transfers {
-    pub fn new(config: &Config, profile: &Profile) -> Self {
+    pub(super) fn new(config: &Config, profile: &Profile) -> Self {
         let (network, timeout) = (&config.network, config.cluster.view_change_timeout);
         let is_prompt = 8 * config.sync_max().max(network.delay_max) <= timeout && network.bandwidth == 0;
         let is_reliable = network.loss == 0 && network.reordering == 0;
@@ -36,7 +36,7 @@ impl Transfers {
         Transfers { bound: 2 * timeout, state: if guaranteed { State::Calm } else { State::NotGuaranteed } }
     }
 
-    pub fn observe(&mut self, context: &Context<'_>) -> Option<Box<Violation>> {
+    pub(super) fn observe(&mut self, context: &Context<'_>) -> Option<Box<Violation>> {
         let Context { id, me, cluster_view, seen, .. } = *context;
         match (self.state, seen.what) {
             (State::Calm, Observation::Injected { fault: Fault::Transfer }) => {

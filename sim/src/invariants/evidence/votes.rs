@@ -67,7 +67,7 @@ pub(super) struct Votes {
 }
 
 impl Votes {
-    pub fn observe(
+    pub(super) fn observe(
         &mut self,
         context: &Context<'_>,
         family: Family,

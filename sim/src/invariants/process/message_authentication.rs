@@ -45,7 +45,7 @@ impl Invariant for MessageAuthentication {
 
 impl MessageAuthentication {
     /// Checks what `id` did in this event with a message whose signature is wrong: the number of its observations.
-    pub fn handled(&self, id: ReplicaId, at: Time, event: u64, observations: u64) -> Option<Box<Violation>> {
+    pub(crate) fn handled(&self, id: ReplicaId, at: Time, event: u64, observations: u64) -> Option<Box<Violation>> {
         if observations == u64::from(self.refused_in == event) {
             return None;
         }
@@ -70,12 +70,18 @@ pub(crate) struct Proven {
 }
 
 impl Proven {
-    pub fn by(replica: &ReplicaView) -> Self {
+    pub(crate) fn by(replica: &ReplicaView) -> Self {
         Proven { commit: replica.commit, started: (replica.status == Status::Normal).then_some(replica.view) }
     }
 
     /// Rule 2. `self` is from before the message.
-    pub fn after_spoiled_proof(self, id: ReplicaId, me: &ReplicaView, at: Time, event: u64) -> Option<Box<Violation>> {
+    pub(crate) fn after_spoiled_proof(
+        self,
+        id: ReplicaId,
+        me: &ReplicaView,
+        at: Time,
+        event: u64,
+    ) -> Option<Box<Violation>> {
         let after = Proven::by(me);
         let seen = match after.started {
             Some(view) if after.started != self.started => format!("it started view {view}"),

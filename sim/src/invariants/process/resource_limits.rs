@@ -118,7 +118,7 @@ impl Invariant for ResourceLimits {
 
 impl ResourceLimits {
     /// A message of the first replica to the second was lost because the queue of their link is full.
-    pub fn link_full(
+    pub(crate) fn link_full(
         &self,
         (from, to): (ReplicaId, ReplicaId),
         at: Time,
@@ -141,7 +141,14 @@ impl ResourceLimits {
     }
 
     /// A replica has handled a message of this size in this event.
-    pub fn handled(&self, id: ReplicaId, at: Time, event: u64, bytes: u64, bytes_max: u64) -> Option<Box<Violation>> {
+    pub(crate) fn handled(
+        &self,
+        id: ReplicaId,
+        at: Time,
+        event: u64,
+        bytes: u64,
+        bytes_max: u64,
+    ) -> Option<Box<Violation>> {
         let too_large = self.too_large_in == event;
         let (rule, seen) = if bytes > bytes_max && !too_large && self.wrong_sender_in != event {
             ("takes in a message that is too large", "it took in")

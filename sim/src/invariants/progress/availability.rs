@@ -124,7 +124,7 @@ impl Invariant for Availability {
 
 impl Availability {
     /// Sets the bounds of a Raft or a Paxos. Returns whether it owes availability.
-    pub fn of_library(&mut self, config: &Config, liars: ReplicaSet, profile: &Profile) -> bool {
+    pub(crate) fn of_library(&mut self, config: &Config, liars: ReplicaSet, profile: &Profile) -> bool {
         let (cluster, network) = (&config.cluster, &config.network);
         let reliable = network.loss == 0 && network.duplication == 0 && network.reordering == 0;
         let round = cluster.heartbeat + 2 * (config.message_max() + config.sync_max());
@@ -137,12 +137,17 @@ impl Availability {
     }
 
     /// A client received a reply, or forgot its request.
-    pub fn answered(&mut self) {
+    pub(crate) fn answered(&mut self) {
         self.waiting = None;
     }
 
     /// A client repeats its request.
-    pub fn retried(&mut self, seen: &Seen, cluster_view: &ClusterView, nearness: &Nearness) -> Option<Box<Violation>> {
+    pub(crate) fn retried(
+        &mut self,
+        seen: &Seen,
+        cluster_view: &ClusterView,
+        nearness: &Nearness,
+    ) -> Option<Box<Violation>> {
         if !self.promised {
             return None;
         }

@@ -75,20 +75,20 @@ impl Invariant for Livelock {
 impl Livelock {
     /// In this event, a replica handles the message with this number.
     #[inline]
-    pub fn delivered(&mut self, number: u32, event: u64) {
+    pub(crate) fn delivered(&mut self, number: u32, event: u64) {
         self.current = self.chains.get(number as usize).copied().unwrap_or_default();
         self.event = event;
     }
 
     /// A correct replica has reported something other than messages.
     #[inline]
-    pub fn changed(&mut self) {
+    pub(crate) fn changed(&mut self) {
         self.event = 0;
     }
 
     /// A replica sends the next message in this event. Returns whether [`Livelock::returns`] needs its content.
     #[inline]
-    pub fn sent(&mut self, event: u64, by_liar: bool) -> bool {
+    pub(crate) fn sent(&mut self, event: u64, by_liar: bool) -> bool {
         let is_answer = event == self.event && !by_liar;
         let length = if is_answer { self.current.length.saturating_add(1) } else { 0 };
         self.chains.push(Chain { length, ..self.current });
@@ -97,7 +97,7 @@ impl Livelock {
 
     /// Checks the last message, whose content has this hash.
     #[cold]
-    pub fn returns(
+    pub(crate) fn returns(
         &mut self,
         content: u32,
         (from, to, kind): (ReplicaId, ReplicaId, MessageKind),

@@ -154,7 +154,7 @@ impl Invariant for PrimaryAbdication {
 
 impl PrimaryAbdication {
     /// Sets the bound of a Raft or a Paxos. Returns whether it owes an abdication.
-    pub fn of_library(&mut self, config: &Config, profile: &Profile) -> bool {
+    pub(crate) fn of_library(&mut self, config: &Config, profile: &Profile) -> bool {
         let cluster = &config.cluster;
         self.is_library = true;
         self.alone_max = Some(4 * cluster.view_change_timeout + 2 * (cluster.heartbeat + config.message_max()));

@@ -186,7 +186,7 @@ impl Invariant for StateTransfer {
 
 impl StateTransfer {
     /// Records which replicas need a state when the faults end.
-    pub fn healed(&mut self, at: Time, cluster_view: &ClusterView) {
+    pub(crate) fn healed(&mut self, at: Time, cluster_view: &ClusterView) {
         self.healed = Some(at);
         for (id, state) in cluster_view.correct_replicas() {
             let others = cluster_view.correct_replicas().filter(|(other, _)| *other != id);
@@ -288,7 +288,7 @@ impl StateTransfer {
     }
 
     /// Checks rule 6 at the end of the run. Without a primary nobody gets a state, and a replica that has left needs none.
-    pub fn finish(&self, at: Time, event: u64, cluster_view: &ClusterView) -> Option<Box<Violation>> {
+    pub(crate) fn finish(&self, at: Time, event: u64, cluster_view: &ClusterView) -> Option<Box<Violation>> {
         if !cluster_view.is_led() || !self.is_late(at, cluster_view) {
             return None;
         }

@@ -85,12 +85,12 @@ pub(in crate::invariants) struct AnyOrder {
 
 impl AnyOrder {
     /// Begins with this state of the model.
-    pub fn reset(&mut self, model: &Model) {
+    pub(crate) fn reset(&mut self, model: &Model) {
         *self = AnyOrder { initial: Past { model: model.clone(), ..Past::default() }, ..AnyOrder::default() };
     }
 
     /// The request `asked` of the history has got this answer.
-    pub fn answered(&mut self, history: &History, asked: usize, value: u64) -> Explained {
+    pub(crate) fn answered(&mut self, history: &History, asked: usize, value: u64) -> Explained {
         let new = history.asked[self.known..].iter().enumerate();
         self.open.extend(new.map(|(place, request)| (self.known + place, request.operation)));
         self.known = history.asked.len();

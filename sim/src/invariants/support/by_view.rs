@@ -10,11 +10,11 @@ impl<T> Default for ByView<T> {
 }
 
 impl<T: Default> ByView<T> {
-    pub fn clear(&mut self) {
+    pub(crate) fn clear(&mut self) {
         self.0.clear();
     }
 
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
@@ -27,12 +27,12 @@ impl<T: Default> ByView<T> {
     }
 
     /// What is known of the view.
-    pub fn get(&self, view: u64) -> Option<&T> {
+    pub(crate) fn get(&self, view: u64) -> Option<&T> {
         self.place(view).ok().map(|place| &self.0[place].1)
     }
 
     /// What is known of the view, to change it.
-    pub fn at(&mut self, view: u64) -> &mut T {
+    pub(crate) fn at(&mut self, view: u64) -> &mut T {
         let place = self.place(view).unwrap_or_else(|place| {
             self.0.insert(place, (view, T::default()));
             place
@@ -41,7 +41,7 @@ impl<T: Default> ByView<T> {
     }
 
     /// What is known of the view and of those before it, the latest first.
-    pub fn up_to(&self, view: u64) -> impl Iterator<Item = &T> {
+    pub(crate) fn up_to(&self, view: u64) -> impl Iterator<Item = &T> {
         let end = self.place(view).map_or_else(|place| place, |place| place + 1);
         self.0[..end].iter().rev().map(|known| &known.1)
     }

@@ -74,7 +74,7 @@ pub(in crate::invariants) struct Answered<'a> {
 
 impl Answered<'_> {
     #[cold]
-    pub fn violation(
+    pub(crate) fn violation(
         &self,
         invariant: &'static str,
         rule: &'static str,

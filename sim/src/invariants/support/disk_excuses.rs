@@ -6,11 +6,11 @@ use crate::invariants::support::context::{Context, set};
 use crate::protocol::kinds;
 use crate::protocol::observation::{Fault, Observation};
 
-pub const INTERESTS: u128 = kinds::INJECTED | kinds::RESTARTED | kinds::DISK_FAILED;
+pub(crate) const INTERESTS: u128 = kinds::INJECTED | kinds::RESTARTED | kinds::DISK_FAILED;
 
 /// What may keep a replica from having repaired its disk.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Excuses {
+pub(crate) struct Excuses {
     /// The replicas whose disk was damaged after their last start.
     unread: ReplicaSet,
     /// The replicas that have had stale reads, which may hide damage from a start.
@@ -21,7 +21,7 @@ pub struct Excuses {
 }
 
 impl Excuses {
-    pub fn observe(&mut self, context: &Context<'_>) {
+    pub(crate) fn observe(&mut self, context: &Context<'_>) {
         match context.seen.what {
             Observation::Injected { fault: Fault::StaleRead } => self.misled.insert(context.id),
             Observation::Injected { fault: Fault::ClockFreeze } => self.frozen.insert(context.id),
@@ -33,7 +33,7 @@ impl Excuses {
     }
 
     /// Whether the replica has none, if failures of its disk before `settled` do not count.
-    pub fn none(&self, id: ReplicaId, settled: Time) -> bool {
+    pub(crate) fn none(&self, id: ReplicaId, settled: Time) -> bool {
         let has_retried = self.failed_at[id.index()].is_none_or(|at| at < settled && !self.frozen.has(id));
         !self.unread.has(id) && !self.misled.has(id) && has_retried
     }

@@ -53,7 +53,7 @@ pub(in crate::invariants) struct History {
 }
 
 impl History {
-    pub fn reset(&mut self, sessions_max: u16) {
+    pub(crate) fn reset(&mut self, sessions_max: u16) {
         self.asked.clear();
         self.clients.iter_mut().for_each(Vec::clear);
         self.outstanding = 0;
@@ -63,23 +63,23 @@ impl History {
     }
 
     /// The request's index in `asked`.
-    pub fn find(&self, client: ClientId, session: u32, number: u32) -> Option<usize> {
+    pub(crate) fn find(&self, client: ClientId, session: u32, number: u32) -> Option<usize> {
         let requests = self.clients.get(client.index())?;
         let place = requests.binary_search_by_key(&(session, number), |request| (request.0, request.1)).ok()?;
         Some(requests[place].2)
     }
 
     /// The op that will be executed next.
-    pub fn next(&self) -> u64 {
+    pub(crate) fn next(&self) -> u64 {
         self.executed.len() as u64 + 1
     }
 
     /// The first execution of `op`.
-    pub fn execution(&self, op: u64) -> Option<&Execution> {
+    pub(crate) fn execution(&self, op: u64) -> Option<&Execution> {
         self.executed.get(usize::try_from(op.checked_sub(1)?).ok()?)
     }
 
-    pub fn invoked(&mut self, client: ClientId, session: u32, number: u32, operation: Operation) {
+    pub(crate) fn invoked(&mut self, client: ClientId, session: u32, number: u32, operation: Operation) {
         if client.index() >= self.clients.len() {
             self.clients.resize_with(client.index() + 1, Vec::new);
         }
@@ -94,7 +94,7 @@ impl History {
         }
     }
 
-    pub fn answered(&mut self, asked: Option<usize>, position: u64) {
+    pub(crate) fn answered(&mut self, asked: Option<usize>, position: u64) {
         if let Some(asked) = asked {
             let asked = &mut self.asked[asked];
             if asked.live && !asked.answered {
@@ -106,19 +106,19 @@ impl History {
     }
 
     /// The op at which the request was executed or refused.
-    pub fn placed_at(&self, client: ClientId, session: u32, number: u32) -> Option<u64> {
+    pub(crate) fn placed_at(&self, client: ClientId, session: u32, number: u32) -> Option<u64> {
         let place = self.asked[self.find(client, session, number)?].place;
         (place > 0).then_some(place)
     }
 
     /// Whether a client waits for this request, which is not executed yet.
-    pub fn is_open(&self, client: ClientId, session: u32, number: u32) -> bool {
+    pub(crate) fn is_open(&self, client: ClientId, session: u32, number: u32) -> bool {
         let asked = self.find(client, session, number).map(|index| &self.asked[index]);
         asked.is_some_and(|asked| asked.live && !asked.answered && asked.place == 0)
     }
 
     /// The client crashed, or its session has ended: it no longer waits for a reply.
-    pub fn client_gave_up(&mut self, client: ClientId) {
+    pub(crate) fn client_gave_up(&mut self, client: ClientId) {
         self.sessions.asks_no_more(client);
         let Some(requests) = self.clients.get(client.index()) else { return };
         for (_, _, index) in requests.iter().rev() {
@@ -134,7 +134,7 @@ impl History {
     }
 
     /// Applies an observation about executions by a correct replica.
-    pub fn executed(&mut self, id: ReplicaId, what: &Observation) {
+    pub(crate) fn executed(&mut self, id: ReplicaId, what: &Observation) {
         match *what {
             Observation::Executed { op, client, session, number, operation, answer } => {
                 let first = op == self.next();

@@ -19,7 +19,7 @@ pub(in crate::invariants) use crate::protocol::kinds;
 pub(in crate::invariants) use by_view::ByView;
 pub(in crate::invariants) use context::{Answered, set};
 pub use context::{Context, Finish};
-pub use nearness::Nearness;
+pub(super) use nearness::Nearness;
 pub(crate) use syncs::Syncs;
 pub use violation::Violation;
 

@@ -7,12 +7,12 @@ use crate::observers::coverage::Waypoint;
 
 /// The last share of a bound that was used, in sixteenths, until the coverage takes it.
 #[derive(Clone, Debug, Default)]
-pub struct Nearness(Cell<Option<(Waypoint, u64)>>);
+pub(crate) struct Nearness(Cell<Option<(Waypoint, u64)>>);
 
 impl Nearness {
     /// Whether more was used than the bound allows.
     #[inline]
-    pub fn exceeds(&self, invariant: Waypoint, used: u64, bound: u64) -> bool {
+    pub(crate) fn exceeds(&self, invariant: Waypoint, used: u64, bound: u64) -> bool {
         if used > bound / 16 {
             self.0.set(Some((invariant, (used.saturating_mul(16) / bound.max(1)).min(15))));
         }
@@ -21,7 +21,7 @@ impl Nearness {
 
     /// The last note. It is taken after each observation.
     #[inline]
-    pub fn take(&self) -> Option<(Waypoint, u64)> {
+    pub(crate) fn take(&self) -> Option<(Waypoint, u64)> {
         self.0.take()
     }
 }

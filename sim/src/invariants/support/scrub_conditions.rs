@@ -36,7 +36,7 @@ pub(in crate::invariants) struct ScrubConditions {
 }
 
 impl ScrubConditions {
-    pub fn observe(&mut self, context: &Context<'_>) {
+    pub(crate) fn observe(&mut self, context: &Context<'_>) {
         let (id, at) = (context.id, context.seen.at);
         match context.seen.what {
             Observation::Restarted
@@ -68,12 +68,12 @@ impl ScrubConditions {
     }
 
     /// A round holds the disks or the timers of these replicas.
-    pub fn held_up(&mut self, replicas: ReplicaSet) {
+    pub(crate) fn held_up(&mut self, replicas: ReplicaSet) {
         self.excused = self.excused.or(replicas);
     }
 
     /// All faults end.
-    pub fn healed(&mut self, at: Time) {
+    pub(crate) fn healed(&mut self, at: Time) {
         self.healed = true;
         for id in self.excused.iter() {
             self.since[id.index()] = at;
@@ -83,7 +83,7 @@ impl ScrubConditions {
 
     /// How long the replica could work without interruption on what it started at `from`, by its own clock; `None` if
     /// something interrupts it now.
-    pub fn waited(&self, id: ReplicaId, from: Time, now: Time) -> Option<Time> {
+    pub(crate) fn waited(&self, id: ReplicaId, from: Time, now: Time) -> Option<Time> {
         let span = now - from.max(self.since[id.index()]).min(now);
         let rate = self.rates[id.index()].unwrap_or(RATE_TRUE);
         (!self.excused.has(id)).then(|| (u128::from(span) * u128::from(rate) / u128::from(RATE_TRUE)) as Time)

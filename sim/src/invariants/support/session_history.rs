@@ -56,7 +56,7 @@ pub(in crate::invariants) struct Sessions {
 }
 
 impl Sessions {
-    pub fn reset(&mut self, max: u16) {
+    pub(crate) fn reset(&mut self, max: u16) {
         self.max = max.into();
         self.living.clear();
         self.handed = 0;
@@ -78,46 +78,46 @@ impl Sessions {
     }
 
     /// Whether the session is neither evicted nor replaced.
-    pub fn lives(&self, client: ClientId, session: u32) -> bool {
+    pub(crate) fn lives(&self, client: ClientId, session: u32) -> bool {
         self.living.iter().any(|living| (living.client, living.session) == (client, session))
     }
 
     /// The client's session, if it has one.
-    pub fn of(&self, client: ClientId) -> Option<&Living> {
+    pub(crate) fn of(&self, client: ClientId) -> Option<&Living> {
         self.living.iter().find(|living| living.client == client)
     }
 
     /// The session that was used least recently.
-    pub fn oldest(&self) -> Option<(ClientId, u32)> {
+    pub(crate) fn oldest(&self) -> Option<(ClientId, u32)> {
         let oldest = self.living.iter().min_by_key(|living| living.used)?;
         Some((oldest.client, oldest.session))
     }
 
     /// The highest (session, number) of the client that took effect; zeros before the first.
-    pub fn latest(&self, client: ClientId) -> (u32, u32) {
+    pub(crate) fn latest(&self, client: ClientId) -> (u32, u32) {
         self.known(client).latest
     }
 
     /// The client's newest session when its registration began.
-    pub fn floor(&self, client: ClientId) -> u32 {
+    pub(crate) fn floor(&self, client: ClientId) -> u32 {
         self.known(client).floor
     }
 
     /// The changes by the first execution of the op.
-    pub fn change(&self, op: u64) -> Change {
+    pub(crate) fn change(&self, op: u64) -> Change {
         let index = usize::try_from(op.saturating_sub(1)).unwrap_or(usize::MAX);
         self.changes.get(index).copied().unwrap_or_default()
     }
 
     /// A client starts to register.
-    pub fn asks(&mut self, client: ClientId) {
+    pub(crate) fn asks(&mut self, client: ClientId) {
         let known = self.known_mut(client);
         known.floor = known.handed;
         self.registering += u32::from(!std::mem::replace(&mut self.known_mut(client).registering, true));
     }
 
     /// The client received its session, or crashed.
-    pub fn asks_no_more(&mut self, client: ClientId) {
+    pub(crate) fn asks_no_more(&mut self, client: ClientId) {
         if self.known(client).registering {
             self.known_mut(client).registering = false;
             self.registering -= 1;
@@ -126,7 +126,7 @@ impl Sessions {
 
     /// The replica has executed the op, which ends its pending changes. If it is the first to execute the op, they
     /// become part of the history.
-    pub fn executed(&mut self, id: ReplicaId, first: bool, op: u64, by: (ClientId, u32, u32), effect: bool) {
+    pub(crate) fn executed(&mut self, id: ReplicaId, first: bool, op: u64, by: (ClientId, u32, u32), effect: bool) {
         let change = std::mem::take(&mut self.pending[id.index() % REPLICAS_MAX]);
         if !first {
             return;

@@ -19,22 +19,22 @@ pub(crate) struct Syncs {
 }
 
 impl Syncs {
-    pub fn new(is_tracked: bool) -> Self {
+    pub(crate) fn new(is_tracked: bool) -> Self {
         Syncs { is_tracked, ..Syncs::default() }
     }
 
-    pub fn reset(&mut self) {
+    pub(crate) fn reset(&mut self) {
         *self = Syncs::new(self.is_tracked);
     }
 
-    pub fn sync_begins(&mut self, id: ReplicaId, io: IoId, event: u64) {
+    pub(crate) fn sync_begins(&mut self, id: ReplicaId, io: IoId, event: u64) {
         if self.is_tracked {
             self.pending.push((id, io, event));
         }
     }
 
     /// A read or a sync ends.
-    pub fn io_ends(&mut self, id: ReplicaId, io: IoId, has_succeeded: bool, event: u64) {
+    pub(crate) fn io_ends(&mut self, id: ReplicaId, io: IoId, has_succeeded: bool, event: u64) {
         self.ended[id.index()] = event;
         if let Some(place) = self.pending.iter().position(|sync| (sync.0, sync.1) == (id, io)) {
             let (.., began) = self.pending.swap_remove(place);
@@ -45,19 +45,19 @@ impl Syncs {
     }
 
     /// After a crash, each earlier change is either durable or gone.
-    pub fn crashed(&mut self, id: ReplicaId, event: u64) {
+    pub(crate) fn crashed(&mut self, id: ReplicaId, event: u64) {
         self.pending.retain(|sync| sync.0 != id);
         self.covered[id.index()] = event;
     }
 
     /// The moment of a change that a replica reports in this event. An adapter may report a change only when it has become durable,
     /// so a report at the end of a read or a sync gets the moment 0.
-    pub fn moment(&self, id: ReplicaId, event: u64) -> u64 {
+    pub(crate) fn moment(&self, id: ReplicaId, event: u64) -> u64 {
         if self.ended[id.index()] == event { 0 } else { event }
     }
 
     /// Whether a change of this moment may be durable.
-    pub fn covers(&self, id: ReplicaId, moment: u64) -> bool {
+    pub(crate) fn covers(&self, id: ReplicaId, moment: u64) -> bool {
         !self.is_tracked || moment <= self.covered[id.index()]
     }
 }

@@ -159,33 +159,33 @@ fn time_before(at: Time) -> Option<Time> {
 impl Sites {
     /// Whether an action waits for a site.
     #[inline]
-    pub fn is_armed(&self) -> bool {
+    pub(crate) fn is_armed(&self) -> bool {
         !self.armed.is_empty()
     }
 
-    pub fn arm(&mut self, action: u16, site: AtSite) {
+    pub(crate) fn arm(&mut self, action: u16, site: AtSite) {
         self.armed.push((action, AtSite { count: site.count.max(1), ..site }));
     }
 
     /// The sites at which a node has to stop, each with the number of the visit.
-    pub fn stops_of(&self, id: ReplicaId) -> Vec<(Label, u8)> {
+    pub(crate) fn stops_of(&self, id: ReplicaId) -> Vec<(Label, u8)> {
         let own = self.armed.iter().filter(|(_, it)| it.delay == 0 && it.replica.is_none_or(|replica| replica == id));
         own.map(|(_, site)| (site.name, site.count)).collect()
     }
 
     /// The sites at which an action waits for a node, with or without a delay, each with the number of the visit.
-    pub fn awaited_of(&self, id: ReplicaId) -> Vec<(Label, u8)> {
+    pub(crate) fn awaited_of(&self, id: ReplicaId) -> Vec<(Label, u8)> {
         let own = self.armed.iter().filter(|(_, it)| it.replica.is_none_or(|replica| replica == id));
         own.map(|(_, site)| (site.name, site.count)).collect()
     }
 
     /// Whether an action is due at the site at which this node stands.
-    pub fn holds(&self, id: ReplicaId) -> bool {
+    pub(crate) fn holds(&self, id: ReplicaId) -> bool {
         self.due.iter().any(|(_, subject)| *subject == id)
     }
 
     /// A node comes to a site. Returns the actions that have waited for that.
-    pub fn fire(&mut self, id: ReplicaId, visited: &Site) -> Vec<Fired> {
+    pub(crate) fn fire(&mut self, id: ReplicaId, visited: &Site) -> Vec<Fired> {
         let is_over = |(_, site): &mut (u16, AtSite)| {
             site.count -= u8::from(visited.is_named(site.name) && site.replica.is_none_or(|replica| replica == id));
             site.count == 0
@@ -197,7 +197,7 @@ impl Sites {
     }
 
     /// Notes a visit for the search.
-    pub fn note(&mut self, (at, id): (Time, ReplicaId), site: Site, role: Label) {
+    pub(crate) fn note(&mut self, (at, id): (Time, ReplicaId), site: Site, role: Label) {
         let Some(since) = time_before(at) else { return };
         let situation = Situation { site, role };
         if site.site_kind == SiteKind::Enter {
@@ -230,12 +230,12 @@ impl Sites {
     }
 
     /// The time of an action has come.
-    pub fn acts(&mut self, action: u16) {
+    pub(crate) fn acts(&mut self, action: u16) {
         self.due.retain(|(due, _)| *due != action);
     }
 
     /// An action was carried out.
-    pub fn hit(&mut self, fault: Fault) {
+    pub(crate) fn hit(&mut self, fault: Fault) {
         if !matches!(fault, Fault::Branch | Fault::Heal | Fault::Burst) {
             self.faults += 1;
             self.counts.clear();
@@ -243,14 +243,14 @@ impl Sites {
     }
 
     /// A branch of the plan begins. A further one cannot come earlier, so earlier visits are of no use.
-    pub fn branch(&mut self) {
+    pub(crate) fn branch(&mut self) {
         (self.entries, self.branches) = (0, self.branches + 1);
         self.visits.clear();
         self.counts.clear();
     }
 
     /// The faults end.
-    pub fn heal(&mut self) {
+    pub(crate) fn heal(&mut self) {
         self.armed.clear();
         self.due.clear();
     }

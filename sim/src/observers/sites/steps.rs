@@ -58,7 +58,7 @@ impl Taken {
     }
 
     /// Its site.
-    pub fn site(self) -> Site {
+    pub(crate) fn site(self) -> Site {
         static SITES: Mutex<BTreeMap<(u128, u8), Site>> = Mutex::new(BTreeMap::new());
         *SITES.lock().unwrap_or_else(PoisonError::into_inner).entry(self.key()).or_insert_with(|| self.named())
     }
@@ -81,18 +81,18 @@ pub(crate) struct Steps {
 impl Steps {
     /// A replica begins a step.
     #[inline]
-    pub fn begin(&mut self) {
+    pub(crate) fn begin(&mut self) {
         self.did = 0;
     }
 
     #[inline]
-    pub fn observe(&mut self, what: &Observation) {
+    pub(crate) fn observe(&mut self, what: &Observation) {
         self.did |= bit_of(what);
     }
 
     /// The step that has ended. A timer or a disk operation without any effect is none.
     #[inline]
-    pub fn taken(&self, step: Step) -> Option<Taken> {
+    pub(crate) fn taken(&self, step: Step) -> Option<Taken> {
         let did = self.did & const { named_bits() };
         (did != 0 || !matches!(step.handling, Handling::Timer | Handling::Disk)).then_some(Taken { step, did })
     }

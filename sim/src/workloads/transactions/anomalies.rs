@@ -37,7 +37,7 @@ pub(super) struct Key<'a> {
 
 impl Key<'_> {
     /// The writer of the version that a read has found; `None` for the initial version.
-    pub fn source(&self, values: &[u64]) -> Option<usize> {
+    pub(super) fn source(&self, values: &[u64]) -> Option<usize> {
         Some(self.writes.get(values.last()?)?.by)
     }
 }
@@ -52,7 +52,7 @@ pub(super) struct Facts<'a> {
 
 impl<'a> Facts<'a> {
     /// The error is a violation, or says why the history cannot be checked.
-    pub fn of(history: &'a Calls, isolation: Level) -> Result<Self, Verdict> {
+    pub(super) fn of(history: &'a Calls, isolation: Level) -> Result<Self, Verdict> {
         let is_committed = history.iter().map(|call| call.output().is_some()).collect();
         let mut facts = Facts { history, isolation, keys: BTreeMap::new(), is_committed };
         facts.collect_writes()?;
@@ -66,13 +66,13 @@ impl<'a> Facts<'a> {
     }
 
     /// Whether the reads reveal the order of all committed writes of this key.
-    pub fn is_ordered(&self, key: &Key<'_>) -> bool {
+    pub(super) fn is_ordered(&self, key: &Key<'_>) -> bool {
         let seen = if key.is_list { key.order.0.len() } else { 0 };
         key.writes.values().filter(|write| self.is_committed[write.by]).count() <= seen + 1
     }
 
     /// The pairs of committed transactions that follow each other in a session.
-    pub fn session_order(&self) -> Vec<(usize, usize)> {
+    pub(super) fn session_order(&self) -> Vec<(usize, usize)> {
         let mut last = BTreeMap::new();
         let mut pairs = Vec::new();
         for (index, call) in self.history.iter().enumerate().filter(|(index, _)| self.is_committed[*index]) {
@@ -85,7 +85,7 @@ impl<'a> Facts<'a> {
     }
 
     /// A violation in these transactions, the last of which reveals it.
-    pub fn broken<T>(&self, rule: &'static str, calls: &[usize], seen: &str) -> Result<T, Verdict> {
+    pub(super) fn broken<T>(&self, rule: &'static str, calls: &[usize], seen: &str) -> Result<T, Verdict> {
         let expected = self.isolation.expected();
         Err(Witness::new(rule, expected, seen).calls(calls.iter().copied()).because(format!("{seen}.")).into())
     }

@@ -8,7 +8,6 @@ use crate::protocol::observation::{DropReason, Observation, Who};
 use crate::world::core::Core;
 use crate::world::event::Event;
 use crate::world::round_state::{Current, Stops};
-use crate::world::system::System;
 
 /// An election waits for so many timeouts.
 const ELECTION_TIMEOUTS: u64 = 3;

@@ -19,7 +19,6 @@ use crate::world::case::Case;
 use crate::world::core::Core;
 use crate::world::event::Event;
 use crate::world::round_state::{Current, Rounds, Stops};
-use crate::world::system::System;
 
 /// Further messages are lost instead of held.
 const HELD_MESSAGES_MAX: usize = 24;

@@ -13,7 +13,7 @@ use crate::arguments::limits::LimitArguments;
 use crate::arguments::{Common, Printed, write_output};
 use crate::commands::failure::guard;
 use crate::commands::search::run::{jobs_default, parse_jobs};
-use engine::analysis::bisect::search::{Curve, Point, Shape, Step};
+use engine::analysis::bisect::search::{BisectStep, Curve, Point, Shape};
 use engine::analysis::bisect::{Bisected, Bisecter, draw};
 use engine::base::clock::Clock;
 use engine::base::error::Error;
@@ -159,7 +159,7 @@ impl Printed for Report<'_> {
 
     fn json(&self) -> Value {
         let Bisected { violation, curve, begun, prefix, runs, recorded } = self.bisected;
-        let step = |step: Step| {
+        let step = |step: BisectStep| {
             let seen = recorded.iter().filter(|seen| seen.event == step.after.event);
             let seen = seen.map(|seen| format::observation(&sim::Seen { at: self.clock.of(seen.at), ..*seen }));
             json!({
@@ -219,7 +219,7 @@ impl Report<'_> {
     }
 
     /// Describes what happened in the event and around it.
-    fn around(&self, step: &Step, text: &mut String) {
+    fn around(&self, step: &BisectStep, text: &mut String) {
         let (recorded, event) = (&self.bisected.recorded, step.after.event);
         let notable = |seen: &&Seen| format::notable(&seen.what);
         let before = recorded.iter().rev().filter(|seen| seen.event < event).filter(notable).take(AROUND);
@@ -252,7 +252,7 @@ impl Report<'_> {
 
 /// Describes the shape of the curve.
 fn verdict(curve: &Curve) -> String {
-    let rise = |step: &Step| {
+    let rise = |step: &BisectStep| {
         let [before, after] = [step.before, step.after].map(|point| draw::percent(point.share()));
         format!("from {before} to {after} at event {}", step.after.event)
     };

@@ -17,7 +17,7 @@ use crate::reports::ReportArguments;
 use crate::reports::kimberlite::Keys;
 use crate::reports::results::Results;
 use crate::reports::scenario::{DeathReport, FailureReport, ScenarioReport, ScenarioVerdict, VacuousRun, are_untested};
-use crate::suites::rows::{self, Row};
+use crate::suites::rows::{self, SuiteRow};
 use crate::suites::share;
 use engine::analysis::minimize;
 use engine::base::error::Error;
@@ -206,11 +206,11 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
 }
 
 /// The results as one row among those of other suites.
-fn row(results: &Results, scenarios: &[ScenarioReport]) -> Row {
+fn row(results: &Results, scenarios: &[ScenarioReport]) -> SuiteRow {
     let ran = || scenarios.iter().filter(|it| it.reason.is_none());
     let names = |is_tested| ran().filter(|it| it.untested.is_none() == is_tested).map(|it| it.name.into()).collect();
     let tally = results.tally();
-    Row {
+    SuiteRow {
         suite: share::own().map(|share| share.name.clone()).unwrap_or_default(),
         seed: results.seed.clone(),
         runs: tally.runs,

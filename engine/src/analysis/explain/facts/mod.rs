@@ -37,7 +37,7 @@ const QUOTE: char = '`';
 
 /// Something that one or more replicas did, or that happened to them.
 #[derive(Clone, Debug)]
-pub struct Fact {
+pub(super) struct Fact {
     /// The relevance to the violation.
     pub weight: u32,
     /// The position in the explanation.
@@ -69,7 +69,7 @@ enum Merge {
 }
 
 /// Collects facts.
-pub struct Facts<'a> {
+pub(super) struct Facts<'a> {
     case: &'a Case,
     violation: &'a Violation,
     focus: &'a Focus,
@@ -109,17 +109,17 @@ pub struct Facts<'a> {
 
 impl Fact {
     /// Whether the same replicas did it during the same event, for the same reason.
-    pub fn same_step(&self, other: &Fact) -> bool {
+    pub(super) fn same_step(&self, other: &Fact) -> bool {
         (self.event, &self.replicas, &self.cause) == (other.event, &other.replicas, &other.cause)
     }
 
     /// Removes the cause, because the previous step names it.
-    pub fn forget_cause(&mut self) {
+    pub(super) fn forget_cause(&mut self) {
         self.cause.clear();
     }
 
     /// Converts the fact to a sentence.
-    pub fn told(self, wording: Wording) -> ExplainedStep {
+    pub(super) fn told(self, wording: Wording) -> ExplainedStep {
         let ids: Vec<ReplicaId> = self.replicas.iter().map(|id| ReplicaId(*id)).collect();
         let mut text = if ids.is_empty() {
             self.verb
@@ -142,7 +142,7 @@ impl Fact {
 
 impl<'a> Facts<'a> {
     /// Collects all facts of a run that are relevant to its violation, in order.
-    pub fn collect(
+    pub(super) fn collect(
         case: &'a Case,
         (recorded, narrator): (&'a [Seen], &'a Narrator<'a>),
         begun: &'a [Begun],

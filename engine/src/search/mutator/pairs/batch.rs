@@ -32,7 +32,7 @@ struct Candidate {
 
 impl Pairs {
     /// The actions of a batch in this scenario. Pairs with few tries are preferred.
-    pub fn batch(&mut self, scenario: &Scenario, draw: &mut Draw) -> Vec<Action> {
+    pub(crate) fn batch(&mut self, scenario: &Scenario, draw: &mut Draw) -> Vec<Action> {
         self.ledger.refresh();
         self.last_batch.clear();
         // A crash undoes what gentler faults have built up, so half of the batches leave most kinds of faults out.
@@ -85,7 +85,7 @@ impl Pairs {
     }
 
     /// Counts the tries of the last batch, at the rows at which its faults have come.
-    pub fn count_batch(&mut self, tally: &SiteTally, outcomes: &[ActionOutcome]) {
+    pub(crate) fn count_batch(&mut self, tally: &SiteTally, outcomes: &[ActionOutcome]) {
         for (when, column) in std::mem::take(&mut self.last_batch) {
             if let Some(hit) = tally.hits.iter().find(|hit| hit.when == when) {
                 self.count(hit.situation, column, outcomes.get(usize::from(hit.action)));

@@ -5,11 +5,11 @@ use std::collections::BTreeMap;
 use sim::observers::sites::{Site, SiteKind, SiteTally};
 
 /// A probability of one.
-pub const CERTAIN: u64 = 1 << 10;
+pub(super) const CERTAIN: u64 = 1 << 10;
 
 /// What a run of a scenario will do at a site.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Expected {
+pub(super) struct Expected {
     /// The probability that it comes there, and the same for a run of any scenario. Neither is 0.
     pub chance: u64,
     pub usual_chance: u64,
@@ -26,13 +26,13 @@ struct Sums {
 }
 
 #[derive(Default)]
-pub struct Frequencies {
+pub(super) struct Frequencies {
     all: Sums,
     of_scenarios: BTreeMap<&'static str, Sums>,
 }
 
 impl Frequencies {
-    pub fn add(&mut self, scenario: &'static str, tally: &SiteTally) {
+    pub(super) fn add(&mut self, scenario: &'static str, tally: &SiteTally) {
         for Sums { runs, sites } in [&mut self.all, self.of_scenarios.entry(scenario).or_default()] {
             *runs += 1;
             for (site, count) in &tally.visits {
@@ -45,17 +45,17 @@ impl Frequencies {
     }
 
     /// Whether fewer than a quarter of the runs come to the site.
-    pub fn is_rare(&self, site: &Site) -> bool {
+    pub(super) fn is_rare(&self, site: &Site) -> bool {
         4 * self.all.sites.get(site).map_or(0, |(runs, _)| *runs) < self.all.runs
     }
 
     /// How many runs of the other scenarios have come to the site.
-    pub fn runs_outside(&self, scenario: &str, site: &Site) -> u64 {
+    pub(super) fn runs_outside(&self, scenario: &str, site: &Site) -> u64 {
         let runs = |sums: &Sums| sums.sites.get(site).map_or(0, |(runs, _)| *runs);
         runs(&self.all) - self.of_scenarios.get(scenario).map_or(0, runs).min(runs(&self.all))
     }
 
-    pub fn expected(&self, scenario: &str, site: &Site) -> Expected {
+    pub(super) fn expected(&self, scenario: &str, site: &Site) -> Expected {
         // Counting the entries of functions would cost a trap for each.
         if site.site_kind == SiteKind::Enter {
             return Expected { chance: CERTAIN / 2, usual_chance: CERTAIN / 2, visits: 3 };

@@ -43,7 +43,7 @@ impl Column {
     }
 
     /// Draws the fault for a visit to a site.
-    pub fn actions(&self, site: &Site, mut visit: AtSite, scenario: &Scenario, draw: &mut Draw) -> Vec<Action> {
+    pub(super) fn actions(&self, site: &Site, mut visit: AtSite, scenario: &Scenario, draw: &mut Draw) -> Vec<Action> {
         // A client on the node's machine would lose power before it has read its reply.
         if site.site_kind == SiteKind::Local && !site.is_before && draw.chance(75) {
             visit.delay = MICROSECOND;
@@ -60,12 +60,12 @@ impl Column {
     }
 
     /// Whether the fault keeps a node from reading its data, of which it has none at its first start.
-    pub fn needs_data(&self) -> bool {
+    pub(super) fn needs_data(&self) -> bool {
         matches!(self.spot, Spot::Before([SiteKind::Read | SiteKind::Open]))
     }
 
     /// `role` is the text of the row's role.
-    pub fn fits(&self, site: &Site, role: &str) -> bool {
+    pub(super) fn fits(&self, site: &Site, role: &str) -> bool {
         match self.spot {
             Spot::Before(site_kinds) => site.is_before && site_kinds.contains(&site.site_kind),
             Spot::After => !site.is_before,
@@ -76,21 +76,21 @@ impl Column {
 }
 
 /// A time that is longer than a failover.
-pub fn long(draw: &mut Draw) -> Time {
+pub(crate) fn long(draw: &mut Draw) -> Time {
     draw.between(FAILOVER * 3 / 2, FAILOVER * 5 / 2)
 }
 
 /// A time that no other node notices.
-pub fn short(draw: &mut Draw) -> Time {
+pub(crate) fn short(draw: &mut Draw) -> Time {
     draw.between(10, 60) * MILLISECOND
 }
 
-pub fn any_node(scenario: &Scenario, draw: &mut Draw) -> Target {
+pub(crate) fn any_node(scenario: &Scenario, draw: &mut Draw) -> Target {
     Target::Replica(ReplicaId(draw.below(nodes_of(scenario).into()) as u8))
 }
 
 /// Damage to a write of a node, which is counted back from its last one.
-pub fn damage(target: Target, record: u64, draw: &mut Draw) -> ActionKind {
+pub(crate) fn damage(target: Target, record: u64, draw: &mut Draw) -> ActionKind {
     let (zone, record, offset) = (0, record as u16, draw.below(1 << 12) as u16);
     match draw.below(3) {
         0 => ActionKind::BitFlip { target, zone, record, bit: offset },

@@ -26,7 +26,7 @@ use probes::AFTERMATH;
 /// A server may put anything into its log lines and file names, so the table is bounded. Functions get as many rows again.
 const ROWS_MAX: usize = 4_000;
 /// When a plan begins to wait for a slow recovery. An input can express this time.
-pub const RECOVERY_AT: Time = (2 * FAILOVER / TIME_UNIT + 32) * TIME_UNIT;
+pub(super) const RECOVERY_AT: Time = (2 * FAILOVER / TIME_UNIT + 32) * TIME_UNIT;
 /// A row's weight is divided by the number of sites that a node passes at the same moment, up to this number.
 const CROWD_MAX: u64 = 256;
 
@@ -58,18 +58,18 @@ pub(super) struct Pairs {
 
 impl Pairs {
     /// `None` if no fault can be aimed at a site in these scenarios.
-    pub fn new(choice: &Choice) -> Option<Pairs> {
+    pub(super) fn new(choice: &Choice) -> Option<Pairs> {
         let columns = menu::columns(choice.scenarios());
         let (known, ledger, focus, last_batch, frequencies) = Default::default();
         (!columns.is_empty()).then_some(Pairs { columns, known, rows: [0; 2], ledger, focus, last_batch, frequencies })
     }
 
-    pub fn has_sites(&self) -> bool {
+    pub(super) fn has_sites(&self) -> bool {
         !self.known.is_empty()
     }
 
     /// Takes in the visits of a run, and returns those at which a fault can be tried.
-    pub fn meet(
+    pub(super) fn meet(
         &mut self,
         choice: &Choice,
         plan: &Plan,
@@ -159,13 +159,13 @@ impl Pairs {
 }
 
 /// Removes the actions that still wait at their sites at this time of a run of servers. The run stays the same until then.
-pub fn drop_waiting(actions: &mut Vec<Action>, hits: &[SiteHit], time: Time) {
+pub(crate) fn drop_waiting(actions: &mut Vec<Action>, hits: &[SiteHit], time: Time) {
     let was_due = |when| hits.iter().any(|hit| hit.when == when && hit.at <= time);
     actions.retain(|action| action.when.site().is_none() || was_due(action.when));
 }
 
 /// Whether these actions restart the servers and then wait for their slow recovery.
-pub fn awaits_recovery(actions: &[Action]) -> bool {
+pub(super) fn awaits_recovery(actions: &[Action]) -> bool {
     let is_over = |it: &Action| it.what.duration().is_none_or(|span| span < FAILOVER);
     let wait =
         actions.iter().position(|it| matches!(it.what, ActionKind::Linger { .. }) && it.when == When::At(RECOVERY_AT));

@@ -34,7 +34,7 @@ pub(crate) enum Scope {
 
 /// A run that has passed.
 #[derive(Clone)]
-pub struct Trunk {
+pub(crate) struct Trunk {
     /// Without its early heal phase.
     pub plan: Plan,
     pub visits: Vec<SiteVisit>,
@@ -42,7 +42,7 @@ pub struct Trunk {
     pub speed: Time,
 }
 
-pub struct Probe {
+pub(crate) struct Probe {
     pub plan: Plan,
     /// The pair of each fault, with the number of actions behind its first one.
     pub(super) pairs: Vec<(Situation, usize, usize)>,
@@ -50,7 +50,7 @@ pub struct Probe {
 
 impl Pairs {
     /// Up to so many probes of a trunk, the first one last.
-    pub fn probes(
+    pub(crate) fn probes(
         &mut self,
         choice: &Choice,
         trunk: &Trunk,
@@ -161,7 +161,7 @@ impl Pairs {
 
     /// Takes in what became of the actions of a probe. If one of several faults causes a violation, that hides what the
     /// others do.
-    pub fn count_probe(&mut self, probe: &Probe, outcomes: &[ActionOutcome], has_passed: bool) {
+    pub(crate) fn count_probe(&mut self, probe: &Probe, outcomes: &[ActionOutcome], has_passed: bool) {
         let outcomes = if has_passed || probe.pairs.len() == 1 { outcomes } else { &[] };
         for &(situation, column, behind) in &probe.pairs {
             self.count(situation, column, outcomes.iter().nth_back(behind));

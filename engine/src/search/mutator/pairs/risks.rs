@@ -18,7 +18,7 @@ const UNTIL_CRASH: Time = 50 * MILLISECOND;
 
 /// A short run without crashes: a few bursts of requests, silence, and perhaps a new leader and an administrative
 /// command. `None` if the cluster has no workload, or the target lacks the scenario `idle`.
-pub fn trunk(choice: &Choice, draw: &mut Draw) -> Option<Plan> {
+pub(crate) fn trunk(choice: &Choice, draw: &mut Draw) -> Option<Plan> {
     let index = choice.scenarios().iter().position(|it| it.file.is_none() && it.name == "idle")?;
     let scenario = &choice.scenarios()[index];
     let roster = roster_of(scenario).filter(|_| is_admitted(choice, ActionKind::Clients { count: 1 }))?;

@@ -23,7 +23,7 @@ const RENEWED: u64 = 10;
 
 /// A step to go on from.
 #[derive(Clone)]
-pub struct Start {
+pub(super) struct Start {
     pub input: Rc<[u8]>,
     pub step: FactsAt,
     /// Whether its run failed, which it may be unable to avoid from there.
@@ -58,7 +58,7 @@ struct Table {
     combinations: Vec<Combination>,
 }
 
-pub struct Archive {
+pub(super) struct Archive {
     pairs: Table,
     triples: Table,
     /// The number of the present stay. Its runs are much alike, so together they count as one visit.
@@ -74,7 +74,7 @@ impl Default for Archive {
 
 impl Archive {
     /// Takes in the steps of a run.
-    pub fn add(&mut self, input: &Rc<[u8]>, steps: &[FactsAt], is_same_stay: bool, has_failed: bool) {
+    pub(super) fn add(&mut self, input: &Rc<[u8]>, steps: &[FactsAt], is_same_stay: bool, has_failed: bool) {
         if !is_same_stay {
             self.stay += 1;
             if self.stay.is_multiple_of(AGE) {
@@ -98,12 +98,12 @@ impl Archive {
         }
     }
 
-    pub fn is_empty(&self) -> bool {
+    pub(super) fn is_empty(&self) -> bool {
         self.pairs.combinations.is_empty()
     }
 
     /// A step of the rarest among some random combinations. Those outside of the focus are mostly left to other campaigns.
-    pub fn pick(&mut self, focus: &Focus, draw: &mut Draw) -> Option<Start> {
+    pub(super) fn pick(&mut self, focus: &Focus, draw: &mut Draw) -> Option<Start> {
         let takes_triple = !self.triples.combinations.is_empty() && draw.chance(TRIPLES);
         let all = if takes_triple { &mut self.triples.combinations } else { &mut self.pairs.combinations };
         let drawn = (0..DRAWN.min(all.len() as u64)).map(|_| draw.below(all.len() as u64) as usize);

@@ -86,7 +86,7 @@ impl Mix {
     }
 }
 
-pub struct Generator<'a> {
+pub(super) struct Generator<'a> {
     scenario: &'a Scenario,
     mix: Mix,
     /// Whether the last round is likely to have ended at a rare step.
@@ -99,7 +99,7 @@ pub struct Generator<'a> {
 
 impl<'a> Generator<'a> {
     /// For the rounds that follow this plan.
-    pub fn behind(plan: &Plan, scenario: &'a Scenario, is_at_rare_step: bool, draw: &mut Draw) -> Self {
+    pub(super) fn behind(plan: &Plan, scenario: &'a Scenario, is_at_rare_step: bool, draw: &mut Draw) -> Self {
         let members = plan.actions.iter().rev().find_map(|action| match action.what {
             ActionKind::Reconfigure { members } => Some(members),
             _ => None,
@@ -110,7 +110,7 @@ impl<'a> Generator<'a> {
     }
 
     /// Adds the rounds of a whole run.
-    pub fn begin(&mut self, actions: &mut Vec<Action>, draw: &mut Draw) {
+    pub(super) fn begin(&mut self, actions: &mut Vec<Action>, draw: &mut Draw) {
         for _ in 0..draw.magnitude(FRESH_ROUNDS_MIN, 3) {
             self.add_round(actions, draw);
         }
@@ -118,7 +118,7 @@ impl<'a> Generator<'a> {
     }
 
     /// Adds a few rounds to a run that has stopped at some step.
-    pub fn go_on(&mut self, actions: &mut Vec<Action>, draw: &mut Draw) {
+    pub(super) fn go_on(&mut self, actions: &mut Vec<Action>, draw: &mut Draw) {
         if draw.chance(REPEATING) {
             // What has led to a rare step may lead on from it.
             let is_branch = |action: &&Action| matches!(action.what, ActionKind::Branch { .. });

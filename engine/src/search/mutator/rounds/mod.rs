@@ -130,7 +130,7 @@ impl LibraryStrategy for Rounds {
 
 impl Rounds {
     /// The name by which only the feedback is switched off.
-    pub const FEEDBACK: &'static str = "rare-facts";
+    pub(super) const FEEDBACK: &'static str = "rare-facts";
 
     fn begin_stay(&mut self, mutator: &Mutator, draw: &mut Draw) -> Option<Stay> {
         let kinds = ClusterKind::ALL.into_iter().filter(|kind| !self.archives[*kind as usize].is_empty());
@@ -170,7 +170,7 @@ impl Rounds {
     }
 
     /// Takes in the engine's last run, which was that of any input. `has_failed` also holds if it has met a known bug.
-    pub fn saw(&mut self, choice: &Choice, input: &Rc<[u8]>, engine: &Engine, has_failed: bool) {
+    pub(super) fn saw(&mut self, choice: &Choice, input: &Rc<[u8]>, engine: &Engine, has_failed: bool) {
         let own_kind = self.next_kind.take();
         if let Some(kind) = own_kind {
             let cost = engine.simulated() + START_COST;

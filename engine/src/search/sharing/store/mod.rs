@@ -20,7 +20,7 @@ const CLOUDS: [&str; 3] = ["s3", "gs", "az"];
 
 /// An object in a listing.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Listed {
+pub(super) struct Listed {
     /// Its name in the folder that was listed. It is untrusted.
     pub name: String,
     /// Its size in bytes.
@@ -31,7 +31,7 @@ pub struct Listed {
 
 /// The answer to a read.
 #[derive(Debug, PartialEq, Eq)]
-pub enum Got {
+pub(super) enum Got {
     /// The whole object.
     Bytes(Vec<u8>),
     /// There is no such object.
@@ -60,7 +60,7 @@ trait Backend: Send + Sync {
 }
 
 /// A store. An error of its methods means that it is away, or that it refuses.
-pub struct Store {
+pub(super) struct Store {
     url: String,
     backend: Box<dyn Backend>,
     requests: AtomicU64,
@@ -71,7 +71,7 @@ pub struct Store {
 
 impl Store {
     /// The store at a path or a URL. This makes no request.
-    pub fn at(url: &str) -> Result<Store, Error> {
+    pub(super) fn at(url: &str) -> Result<Store, Error> {
         let wrong = |why: &str| Error::usage(format!("--share: {why}"));
         let backend: Box<dyn Backend> = match url.split_once("://") {
             None if url.is_empty() => return Err(wrong("a folder or a URL is needed")),
@@ -92,32 +92,32 @@ impl Store {
     }
 
     /// Its URL, for people.
-    pub fn url(&self) -> &str {
+    pub(super) fn url(&self) -> &str {
         &self.url
     }
 
     /// The number of requests so far, and the bytes of the objects that were sent and received.
-    pub fn traffic(&self) -> [u64; 3] {
+    pub(super) fn traffic(&self) -> [u64; 3] {
         [&self.requests, &self.sent, &self.received].map(|count| count.load(Ordering::Relaxed))
     }
 
     /// A flag that is set once the store has answered a write. Reads prove less: a wrong place may just look empty.
-    pub fn reached(&self) -> Arc<AtomicBool> {
+    pub(super) fn reached(&self) -> Arc<AtomicBool> {
         self.is_reached.clone()
     }
 
     /// Makes the folder that all keys begin with.
-    pub fn prepare(&self, folder: &str) -> io::Result<()> {
+    pub(super) fn prepare(&self, folder: &str) -> io::Result<()> {
         self.backend.prepare(folder)
     }
 
     /// Up to `count_max` objects of a folder, in any order.
-    pub fn list(&self, folder: &str, count_max: usize) -> io::Result<Vec<Listed>> {
+    pub(super) fn list(&self, folder: &str, count_max: usize) -> io::Result<Vec<Listed>> {
         self.request(0).list(folder, count_max)
     }
 
     /// Reads an object of at most `bytes_max` bytes.
-    pub fn get(&self, key: &str, bytes_max: u64) -> io::Result<Got> {
+    pub(super) fn get(&self, key: &str, bytes_max: u64) -> io::Result<Got> {
         let got = self.request(0).get(key, bytes_max)?;
         if let Got::Bytes(bytes) = &got {
             self.received.fetch_add(bytes.len() as u64, Ordering::Relaxed);
@@ -126,17 +126,17 @@ impl Store {
     }
 
     /// Writes an object unless it exists. Of several writers, exactly one gets true.
-    pub fn create(&self, key: &str, bytes: &[u8]) -> io::Result<bool> {
+    pub(super) fn create(&self, key: &str, bytes: &[u8]) -> io::Result<bool> {
         self.request(bytes.len()).create(key, bytes).inspect(|_| self.is_reached.store(true, Ordering::Relaxed))
     }
 
     /// Writes or replaces an object.
-    pub fn put(&self, key: &str, bytes: &[u8]) -> io::Result<()> {
+    pub(super) fn put(&self, key: &str, bytes: &[u8]) -> io::Result<()> {
         self.request(bytes.len()).put(key, bytes).inspect(|()| self.is_reached.store(true, Ordering::Relaxed))
     }
 
     /// Deletes an object if it exists.
-    pub fn delete(&self, key: &str) -> io::Result<()> {
+    pub(super) fn delete(&self, key: &str) -> io::Result<()> {
         self.request(0).delete(key)
     }
 
