@@ -66,8 +66,8 @@ impl Palette {
             return Some(ActionKind::Lie(self.nearest_lie(lie)));
         }
         let mut draw = Draw::new(0, "replace");
-        for half in encode_action(&Action { when: When::At(0), what: action.what }).chunks_exact(8) {
-            let half = u64::from_le_bytes(half.try_into().expect("8 bytes"));
+        for half in encode_action(&Action { when: When::At(0), what: action.what }).as_chunks().0 {
+            let half = u64::from_le_bytes(*half);
             draw = Draw::new(half ^ draw.below(u64::MAX), "");
         }
         self.random_what(&mut draw, config)

@@ -243,7 +243,7 @@ impl Scenario {
 
     /// An action of a plan, with its number within the bounds of the deployment.
     pub(crate) fn bounded(&self, what: ActionKind) -> ActionKind {
-        let bounds = self.roster.map(|roster| roster.bounds).unwrap_or_default();
+        let bounds = self.roster.map_or_default(|roster| roster.bounds);
         what.within(&bounds)
     }
 

@@ -53,12 +53,12 @@ fn a_campaign_searches_elsewhere_only_while_another_has_a_seat() {
         inputs.iter().map(|path| fs::read(path).expect("a file")).collect::<BTreeSet<_>>()
     };
     let alone = corpus("a", "");
-    assert!(corpus("b", " --share store") == alone);
+    assert_eq!(corpus("b", " --share store"), alone);
     let seats = files(&files(&here.path().join("store/vopr-1/seats"))[0]).remove(0);
     assert!(files(&seats).is_empty(), "it gives up its seat at the end");
     fs::remove_dir_all(here.path().join("store/vopr-1/inputs")).expect("removed");
     fs::write(seats.join("ffffffffffffffff-3-600"), "").expect("written");
-    assert!(corpus("c", " --share store") != alone);
+    assert_ne!(corpus("c", " --share store"), alone);
 }
 
 #[test]

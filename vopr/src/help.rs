@@ -49,7 +49,7 @@ fn template(command: &Command) -> String {
         let _ = writeln!(text, "\n{header}{heading}:{header:#}");
         // A build may lack a command that needs a Cargo feature.
         for subcommand in names.iter().filter_map(|name| command.find_subcommand(name)) {
-            let about = subcommand.get_about().map(ToString::to_string).unwrap_or_default();
+            let about = subcommand.get_about().map_or_default(ToString::to_string);
             let _ = writeln!(text, "  {literal}{:width$}{literal:#}  {about}", subcommand.get_name());
         }
     }

@@ -104,8 +104,6 @@ pub use cli::main_of_project;
 #[cfg(not(fuzzing))]
 pub use cli::{main, main_with};
 /// The built-in scenarios, and what a program needs to [add](scenarios::add) its own.
-
-/// Scenarios that are written in Rust.
 pub mod scenarios {
     pub use ::scenarios::{Draw, Entry, Palette, Scenario, ScenarioType, Setup, add};
 }

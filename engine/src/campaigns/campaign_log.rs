@@ -197,7 +197,7 @@ impl Log {
         let path = directory.join(NAME);
         let mut file = append_to(&path)?;
         // Who was killed in the middle of a line has left no end of it.
-        let mut last = [b'\n'];
+        let mut last = *b"\n";
         if file.seek(SeekFrom::End(0))? > 0 {
             file.seek(SeekFrom::End(-1))?;
             file.read_exact(&mut last)?;

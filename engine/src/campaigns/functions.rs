@@ -99,7 +99,7 @@ impl ProgramReach {
     /// The programs of a data directory; none if it has no such file.
     pub fn read(directory: &Path) -> Vec<ProgramReach> {
         let file = open_regular(&system_folder(directory).join(NAME), File::options().read(true));
-        let Stored { programs, reached, .. } = file.map(|file| Stored::read(&file)).unwrap_or_default();
+        let Stored { programs, reached, .. } = file.map_or_default(|file| Stored::read(&file));
         let program = |line| {
             let Line::Program { path, digest, problem, packages } = line else { return None };
             let mut are_reached = (0..).map(|place| reached.get(&digest).is_some_and(|it| it.contains(&place)));

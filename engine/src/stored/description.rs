@@ -13,7 +13,7 @@ use crate::systems::{Engine, SystemEntry, system_option};
 
 /// The actions as the run understands them; where it was run, with what became of those that were not carried out.
 pub fn actions(case: &Case, engine: Option<&Engine>) -> Vec<String> {
-    actions_on(engine.map(Clock::of_run).unwrap_or_default(), case, engine)
+    actions_on(engine.map_or_default(Clock::of_run), case, engine)
 }
 
 /// The same, with times on this clock.

@@ -48,7 +48,7 @@ impl Release {
         }
         let mut input = input.to_vec();
         input.resize(input.len().next_multiple_of(RECORD_BYTES), 0);
-        for record in input.chunks_exact_mut(RECORD_BYTES).skip(1) {
+        for record in input.as_chunks_mut::<RECORD_BYTES>().0.iter_mut().skip(1) {
             record[1] %= ACTIONS;
             if record[1] == LIE {
                 record[8] %= KINDS;

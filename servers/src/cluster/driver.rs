@@ -157,7 +157,7 @@ impl Servers {
             env.cut_off(self.failure("without any fault, the driver", ended));
         } else {
             let error = ended.printed.error(now).or(ended.printed.last_words(now)).filter(|_| !ended.has_succeeded());
-            let error = error.map(|error| format!(": {}", no_panic::message(&without_ids(error)))).unwrap_or_default();
+            let error = error.map_or_default(|error| format!(": {}", no_panic::message(&without_ids(error))));
             self.remark(&format!("the driver was restarted after {}{error}", ended.how));
         }
         if ended.how != Exit::Stopped {

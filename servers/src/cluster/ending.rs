@@ -197,7 +197,7 @@ fn fatal(line: &str) -> Option<String> {
     }
     if line.starts_with('{') {
         let is_fatal = ["\"level\":\"fatal\"", "\"level\":\"panic\"", "\"s\":\"F\""].iter().any(|it| line.contains(it));
-        let entry: serde_json::Value = serde_json::from_str(Some(line).filter(|_| is_fatal)?).ok()?;
+        let entry: serde_json::Value = serde_json::from_str(is_fatal.then_some(line)?).ok()?;
         return entry["msg"].as_str().map(String::from);
     }
     let marked = MARKERS.iter().find_map(|marker| Some(&line[line.find(marker)?..]));

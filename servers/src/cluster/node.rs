@@ -379,7 +379,8 @@ impl Node {
             self.machine.kill(last);
         }
         self.begin_work();
-        self.test = Some(self.start(command, self.place, Job::Command(purpose))?).filter(|_| keys.is_test);
+        let started = self.start(command, self.place, Job::Command(purpose))?;
+        self.test = keys.is_test.then_some(started);
         Ok(())
     }
 
@@ -599,7 +600,7 @@ impl Node {
     /// # Errors
     /// Why the run cannot go on: something is not simulated, or a client breaks the protocol.
     pub(super) fn run(&mut self, events: &mut Vec<Event>) -> Result<bool, Halt> {
-        for line in self.endpoint.as_mut().map(|endpoint| endpoint.arrivals(self.now)).unwrap_or_default() {
+        for line in self.endpoint.as_mut().map_or_default(|endpoint| endpoint.arrivals(self.now)) {
             self.tell(&line);
         }
         let earlier = events.len();

@@ -241,7 +241,7 @@ impl Servers {
         }
         // A script may go on after the server that it has started has panicked.
         let line = ended.printed.error(self.now(env)).or(ended.printed.last_line());
-        let line = line.map(|line| format!(" after `{line}`")).unwrap_or_default();
+        let line = line.map_or_default(|line| format!(" after `{line}`"));
         let words =
             format!("`{name}` last ended with {}{line}, on {}", ended.how, self.site.cluster.roster.name(self.id.0));
         self.site.run().operator.last_failure = (is_after_faults && !may_be_slow).then_some(words);

@@ -13,6 +13,7 @@ use super::replica::{Chore, Servers, World};
 use crate::kernel::{Exact, Hit};
 
 impl Servers {
+    #[allow(clippy::too_many_lines, reason = "one arm for each kind of action")]
     pub(super) fn obey(&mut self, env: &mut World<'_>, order: ActionKind) {
         let speed = self.site.run().speed;
         let exact = match order {

@@ -134,7 +134,7 @@ impl Servers {
     pub(super) fn health_check_ended(&mut self, env: &mut World<'_>, ended: &Ended, is_last: bool) {
         self.agenda.remove(&Chore::AbortHealth);
         self.print(env, &format!("healthy: ended with {}", ended.how));
-        let line = ended.printed.last_line().map(|line| format!(" after `{line}`")).unwrap_or_default();
+        let line = ended.printed.last_line().map_or_default(|line| format!(" after `{line}`"));
         let words = || (format!("the command `healthy` ended with {}{line}", ended.how), is_last);
         self.site.recovery().members.note_health(self.id, ended.has_succeeded().then_some(()).ok_or_else(words));
     }
@@ -156,7 +156,7 @@ impl Servers {
     /// Records the end of a server after the faults, which may explain what is missing.
     pub(super) fn note_ending(&self, env: &World<'_>, ended: &Ended) {
         if moment(env).phase != RunPhase::Faults {
-            let error = ended.printed.error(self.now(env)).map(|it| format!(": {it}")).unwrap_or_default();
+            let error = ended.printed.error(self.now(env)).map_or_default(|it| format!(": {it}"));
             let (name, mut recovery) = (self.site.cluster.roster.name(self.id.0), self.site.recovery());
             recovery.checks.last_ending = Some(format!("{name} last ended with {}{error}", ended.how));
             recovery.members.note_ending(self.id, format!("{}{error}", ended.how));
@@ -200,7 +200,7 @@ impl Servers {
             return;
         }
         if statement.always().is_some() {
-            run.composer.credit_check(Some(self.id.0).filter(|_| !self.is_of_driver()));
+            run.composer.credit_check((!self.is_of_driver()).then_some(self.id.0));
         }
         drop(run);
         let now = moment(env).now;

@@ -66,7 +66,7 @@ impl Servers {
 
     /// Starts and kills the commands of this machine.
     pub(super) fn follow_composer(&mut self) -> Result<(), String> {
-        let own = Some(self.id.0).filter(|_| !self.is_of_driver());
+        let own = (!self.is_of_driver()).then_some(self.id.0);
         let composer = &mut self.site.run().composer;
         for (place, it) in composer.queued.extract_if(.., |(_, it)| it.node == own) {
             self.node.begin_work();

@@ -146,7 +146,7 @@ pub(super) fn difference(cluster: &'static Cluster, case: &Case) -> Option<Strin
         site.calls = Some(RefCell::default());
         let site = Rc::new(site);
         site.world().run(case, RunOptions::PLAIN);
-        site.calls.as_ref().map(RefCell::take).unwrap_or_default()
+        site.calls.as_ref().map_or_default(RefCell::take)
     });
     let place = (0..one.len().max(other.len())).find(|place| one.get(*place) != other.get(*place))?;
     let [one, other] = [one, other].map(|calls| match calls.get(place) {

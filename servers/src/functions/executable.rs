@@ -130,7 +130,7 @@ mod tests {
     #[test]
     fn an_interpreter_is_foreign_in_every_version() {
         let foreign = |name: &str| is_foreign(&Path::new("/usr/bin").join(name));
-        assert!(["python3.11", "dash", "java", "perl5.36.0", "mkdir"].map(foreign) == [true; 5]);
-        assert!(["etcd", "redis-server", "node-store"].map(foreign) == [false; 3]);
+        assert_eq!(["python3.11", "dash", "java", "perl5.36.0", "mkdir"].map(foreign), [true; 5]);
+        assert_eq!(["etcd", "redis-server", "node-store"].map(foreign), [false; 3]);
     }
 }

@@ -204,7 +204,7 @@ pub(crate) mod python {
         ($($function:ident = $symbol:literal,)*) => {
             #[derive(Clone, Copy)]
             pub(crate) enum Api { $($function,)* }
-            pub const SYMBOLS: &[&str] = &[$($symbol),*];
+            pub(crate) const SYMBOLS: &[&str] = &[$($symbol),*];
         };
     }
 

@@ -96,7 +96,7 @@ impl Clients {
 
     /// The workload's final reads, as requests.
     pub fn final_reads(&self) -> Vec<Value> {
-        self.recorder.as_ref().map(|recorder| recorder.final_requests()).unwrap_or_default()
+        self.recorder.as_ref().map_or_default(|recorder| recorder.final_requests())
     }
 
     /// Some requests of the workload, the same ones each time.

@@ -253,7 +253,7 @@ impl World {
         self.core.coverage.count_edges();
         let oldest = self.snapshots.make_room(bytes);
         let (core, mut replicas, mut left) =
-            oldest.map(|oldest| (Some(oldest.core), oldest.replicas, oldest.left)).unwrap_or_default();
+            oldest.map_or_default(|oldest| (Some(oldest.core), oldest.replicas, oldest.left));
         if copy(&self.replicas, &mut replicas, |it| it.copy())
             && copy(&self.left, &mut left, self.core.system.copy_durable)
             && let Some(twins) = Twin::copies(&self.twins)

@@ -101,7 +101,7 @@ impl Core {
             |id: &ReplicaId| self.nodes[id.index()].killed || self.cluster_view.replicas[id.index()].stranded;
         let lasting =
             ReplicaSet(ReplicaSet::first(self.replicas()).iter().filter(is_lasting).map(|id| 1 << id.0).sum());
-        lasting.or(self.phase().away()).or(self.deployment().map(Deployment::stopped).unwrap_or_default())
+        lasting.or(self.phase().away()).or(self.deployment().map_or_default(Deployment::stopped))
     }
 
     /// A replica ends a call.
@@ -148,7 +148,7 @@ impl Core {
         let Some((call, outcome)) = workload_clients.end(&self.keys, (self.now, self.event), (id, from), end) else {
             return;
         };
-        let footprint = workload_clients.recorder().map(|recorder| recorder.footprint(call, true)).unwrap_or_default();
+        let footprint = workload_clients.recorder().map_or_default(|recorder| recorder.footprint(call, true));
         let (ending, what) = match (outcome, reply.zip(output)) {
             (End::Ok(()), Some(((_, Reply { client, session, number, mut answer, .. }), output))) => {
                 if answer.position == 0 {

@@ -85,7 +85,7 @@ impl SystemTable {
                 decode: |bytes, bugs| S::decode(bytes, bugs).map(Message::of::<S>),
                 copy_durable: |durable| Some(Box::new(S::copy_durable(durable.downcast_ref().expect(ONE_SYSTEM))?)),
                 boot: |core, id, spec, left| {
-                    let left = left.map(|left| *left.downcast().expect(ONE_SYSTEM)).unwrap_or_default();
+                    let left = left.map_or_default(|left| *left.downcast().expect(ONE_SYSTEM));
                     Box::new(ReplicaOf(S::boot(&mut Env::new(id, core), id, spec, left)))
                 },
             }

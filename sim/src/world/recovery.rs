@@ -63,7 +63,7 @@ impl Core {
             now: self.now,
             overdue_since: phases.overdue_since(),
             absent: self.lasting_faults(),
-            damaged: self.deployment().map(Deployment::damaged).unwrap_or_default(),
+            damaged: self.deployment().map_or_default(Deployment::damaged),
             has_faults: self.sites.faults > 0,
             is_excused: self.deployment().is_some_and(|it| !it.guarantees_service()),
         }
@@ -316,7 +316,7 @@ impl Core {
             Some(_) if phases.is_stated() => "`recovery`",
             Some(_) => "the default `recovery`",
         };
-        phases.deadline().map(|it| it.in_words(source, self.trace.timing.speed)).unwrap_or_default()
+        phases.deadline().map_or_default(|it| it.in_words(source, self.trace.timing.speed))
     }
 
     /// At the end of a run, what the clients of a workload or the user's own checks have not got.

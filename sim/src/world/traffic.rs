@@ -93,7 +93,7 @@ impl Core {
                 self.recovery.phases.allow(Reason::Load, Time::from(count) * TIME_PER_REQUEST);
             }
             ActionKind::Rush { count, .. } if workload_clients.settings.nodes.has(target) => {
-                workload_clients.rush(target, count)
+                workload_clients.rush(target, count);
             }
             ActionKind::Clients { count } => {
                 workload_clients.grow(count as u16);

@@ -54,7 +54,7 @@ enum Input {
 impl<C: Code> Replica<C> {
     /// What the code does beside replicating a log.
     fn offers() -> Offers {
-        C::functions().map(Functions::offers).unwrap_or_default()
+        C::functions().map_or_default(Functions::offers)
     }
 
     fn enqueue(&mut self, env: &mut Env<'_, Self>, input: Input) {

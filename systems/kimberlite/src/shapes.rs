@@ -46,7 +46,7 @@ pub fn request(command: Command, client_id: Option<ClientId>, request_number: Op
 
 /// An entry with a valid checksum, for the same request as `like`.
 pub fn entry(op: OpNumber, view: ViewNumber, command: Command, like: Option<&LogEntry>) -> LogEntry {
-    let (key, client, number) = like.map(|it| (it.idempotency_id, it.client_id, it.request_number)).unwrap_or_default();
+    let (key, client, number) = like.map_or_default(|it| (it.idempotency_id, it.client_id, it.request_number));
     LogEntry::new(op, view, command, key, client, number)
 }
 

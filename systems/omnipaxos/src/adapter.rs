@@ -396,7 +396,7 @@ impl<const STRICT: bool> vopr::host::Library for Adapter<STRICT> {
         let mut decided = (first < self.commit).then(|| version::decided(&self.library, first)).into_iter().flatten();
         while self.executed < self.commit {
             let command = if self.executed < first {
-                store.log.get(self.executed as usize).map(|command| command.bytes.to_vec()).unwrap_or_default()
+                store.log.get(self.executed as usize).map_or_default(|command| command.bytes.to_vec())
             } else if let Some(LogEntry::Decided(command)) = decided.next() {
                 command.bytes.to_vec()
             } else {

@@ -108,7 +108,7 @@ impl Store {
             );
         }
         assert!(from >= self.trimmed, "omnipaxos reads entries that it has trimmed");
-        self.log.get(from as usize..to as usize).map(<[Command]>::to_vec).unwrap_or_default()
+        self.log.get(from as usize..to as usize).map_or_default(<[Command]>::to_vec)
     }
 }
 

@@ -2,6 +2,8 @@
 //!
 //! The tests assert what the crate does, not what it should do.
 
+#![allow(clippy::result_large_err, reason = "the errors are those of the library")]
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Debug;
 use std::future::pending;

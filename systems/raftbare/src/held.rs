@@ -86,7 +86,7 @@ impl Held {
             Item::Config(members) => Some(members),
             _ => None,
         });
-        let first = || self.snapshot.as_ref().map(|snapshot| snapshot.config.clone()).unwrap_or_default();
+        let first = || self.snapshot.as_ref().map_or_default(|snapshot| snapshot.config.clone());
         members.next().cloned().unwrap_or_else(first)
     }
 

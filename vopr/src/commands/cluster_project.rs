@@ -64,7 +64,7 @@ pub(crate) fn first_commands(cluster: Option<&str>) -> [String; 2] {
     // A relative path to this program does not work after `cd`.
     let whole = std::path::absolute(text::started_as()).ok().filter(|_| text::program().contains('/'));
     let program = whole.map_or_else(text::program_name, |path| text::path_argument(&path));
-    let system = cluster.map(|file| format!(" --system {file}")).unwrap_or_default();
+    let system = cluster.map_or_default(|file| format!(" --system {file}"));
     [
         format!("{program} run{system} --scenario baseline --iterations 3"),
         format!("{program} fuzz{system} --time 60s --stop-on-first"),

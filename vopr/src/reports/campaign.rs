@@ -102,7 +102,7 @@ fn part(campaign: &Campaign, summary: &Summary, target: &Target, share: &Share) 
         _ if check == summary.into() || check == Check::Undecided(Doubt::Vacuous) => Ending::Failed,
         _ => Ending::Skipped,
     };
-    let file = campaign.scenario_file.as_deref().map(format::path).unwrap_or_default();
+    let file = campaign.scenario_file.as_deref().map_or_default(format::path);
     let mut remarks = if broken {
         String::new()
     } else {

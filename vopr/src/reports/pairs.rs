@@ -25,7 +25,7 @@ pub(crate) fn line(target: &str, ledger: &Ledger) -> String {
 
 /// The log line that a row follows; empty if there is none.
 pub(crate) fn context(row: &PairRow) -> String {
-    let line = row.line.map(|line| line.to_string()).unwrap_or_default();
+    let line = row.line.map_or_default(|line| line.to_string());
     line.strip_prefix("after the line ").unwrap_or(&line).to_string()
 }
 

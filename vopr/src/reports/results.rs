@@ -229,7 +229,7 @@ impl Found {
     pub fn how(&self) -> String {
         let Violation { at, replicas, expected, seen, .. } = &self.wording.violation(&self.violation);
         let (deadlines, seen): (Vec<&str>, Vec<&str>) = seen.split("; ").partition(|it| it.starts_with(DEADLINE_WAS));
-        let deadline = deadlines.first().map(|it| format!("\n    {}", format::printable(it))).unwrap_or_default();
+        let deadline = deadlines.first().map_or_default(|it| format!("\n    {}", format::printable(it)));
         format!(
             "at {}, {}: expected {}; saw {}{deadline}\n    {}",
             self.clock.moment(*at),

@@ -92,7 +92,7 @@ impl Past {
                 }
                 Observation::Delivered { from, kind } => {
                     let link = links.get_mut(&(from.0, id.0, kind));
-                    let message = link.map(|(waiting, last)| waiting.pop_front().unwrap_or(*last)).unwrap_or_default();
+                    let message = link.map_or_default(|(waiting, last)| waiting.pop_front().unwrap_or(*last));
                     for (mine, theirs) in now[id.index()].iter_mut().zip(message.precedes) {
                         *mine = (*mine).max(theirs);
                     }
@@ -117,7 +117,7 @@ impl Past {
         for (event, replica) in roots {
             // If a replica did nothing in an event, its last earlier event is used.
             let last = self.vectors.range((replica.0, 0)..=(replica.0, *event)).next_back();
-            for (all, one) in cone.0.iter_mut().zip(last.map(|(_, vector)| *vector).unwrap_or_default()) {
+            for (all, one) in cone.0.iter_mut().zip(last.map_or_default(|(_, vector)| *vector)) {
                 *all = (*all).max(one);
             }
         }

@@ -102,7 +102,7 @@ fn step(entry: &StoryEntry, wording: Wording) -> ExplainedStep {
         Kind::Step => format!("{subject} takes a step: {}", shortened(&entry.text, STEP_TEXT_MAX)),
         Kind::Stop | Kind::Return => format!("{subject} {words}."),
         Kind::Packet(packet) => {
-            let mishap = packet.mishap().map(|mishap| format!(", which {mishap}")).unwrap_or_default();
+            let mishap = packet.mishap().map_or_default(|mishap| format!(", which {mishap}"));
             let (to, channel) = (wording.machine(packet.to.0), shortened(&packet.channel, TEXT_MAX));
             let channel = if channel == "message" { String::new() } else { format!(" ({channel})") };
             format!("{subject} \u{2192} {to}{channel}: {words}{mishap}.")

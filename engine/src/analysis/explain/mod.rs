@@ -141,9 +141,8 @@ fn tell(
     // Of a long history without a witness, the facts of a system that reports its steps have the requests that matter.
     let displaces_facts = |it: &&Transcript| it.witness.is_some() || !focus.reports;
     let calls = transcript.filter(|it| displaces_facts(it) || witness::is_short(case, it));
-    let of_witness = |others: &[ExplainedStep]| {
-        calls.map(|it| witness::steps(case, it, recorded, others, wording)).unwrap_or_default()
-    };
+    let of_witness =
+        |others: &[ExplainedStep]| calls.map_or_default(|it| witness::steps(case, it, recorded, others, wording));
     // Selects by weight; on a tie, the facts nearer to the violation.
     facts.sort_by_key(|fact| std::cmp::Reverse((fact.weight, fact.index)));
     let crashes = facts.iter().filter(|fact| fact.weight == facts::ALWAYS_TOLD).count();

@@ -187,7 +187,7 @@ impl SequenceRow<'_> {
             SequenceRow::Gap(_, count) => format!("\u{22ef} {count} more"),
             SequenceRow::Banner(_, words) => words.clone(),
             SequenceRow::StoryEntry(StoryEntry { kind: Kind::Packet(packet), text, .. }) => {
-                let mishap = packet.mishap().map(|mishap| format!(" ({mishap})")).unwrap_or_default();
+                let mishap = packet.mishap().map_or_default(|mishap| format!(" ({mishap})"));
                 format!("{}: {}{mishap}", packet.channel, text.trim_matches('`'))
             }
             SequenceRow::StoryEntry(entry) => entry.text.clone(),

@@ -237,7 +237,7 @@ fn axis(layout: &Layout) -> Markup {
 fn fault(row: &layout::FaultRow, layout: &Layout) -> Markup {
     let layout::FaultRow { fault, start, end, label, y, .. } = row;
     let Fault { number, words, until, skipped, .. } = fault;
-    let at = fault.at.map(milliseconds).unwrap_or_default();
+    let at = fault.at.map_or_default(milliseconds);
     let title = match (skipped, until) {
         (Some(why), _) => format!("action {number}, {at} ms, skipped: {words}: {}", format::skipped(*why)),
         (None, Some(until)) => format!("action {number}, {at} to {} ms: {words}", milliseconds(*until)),
@@ -308,7 +308,7 @@ fn span_label(span: &Span, lane: usize, layout: &Layout) -> Markup {
     let (start, end) = (layout.scale.place(span.from), layout.scale.place(span.to));
     let y = layout.bar(lane) + 17.0;
     let long = layout.wording.text(&span.words());
-    let short = span.view.map(|view| layout.wording.short_view(view)).unwrap_or_default();
+    let short = span.view.map_or_default(|view| layout.wording.short_view(view));
     // The sign of a crash is at the start of its span.
     let shift = if span.state == State::Down { 14.0 } else { 6.0 };
     let fits = layout::text_width(&long, 11.0) + shift + 4.0 < end - start;
@@ -364,7 +364,7 @@ fn arrow(message: &Message, timeline: &Timeline, id: &str, layout: &Layout, labe
         (None, None) => "still on its way".to_string(),
     };
     let copy = if message.copy { ", second copy" } else { "" };
-    let lie = message.lie.as_ref().map(|lie| format!("; {lie}")).unwrap_or_default();
+    let lie = message.lie.as_ref().map_or_default(|lie| format!("; {lie}"));
     html! {
         g.message.(family).lost[message.lost.is_some()].hidden[layout.answers && (message.faint || !message.is_relevant() && label.is_none())] data-faint[message.faint] data-kind=[layout.answers.then_some(&kind)] data-t=[layout.time(message.sent)] {
             title {

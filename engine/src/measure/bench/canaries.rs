@@ -164,7 +164,7 @@ impl CanaryReport<'_> {
             for name in outcomes[0].canaries.keys() {
                 add(name, &|outcome| {
                     let Triggered { found, median_seconds } = outcome.canaries[name];
-                    let time = median_seconds.map(|seconds| format!(" ({seconds:.1} s)")).unwrap_or_default();
+                    let time = median_seconds.map_or_default(|seconds| format!(" ({seconds:.1} s)"));
                     format!("{found}/{}{time}", outcome.trials)
                 });
             }

@@ -81,7 +81,7 @@ pub type Hashes = BTreeSet<[u8; 32]>;
 /// Reads the hashes that the parent wrote for its workers.
 pub fn read_hashes(path: &Path) -> Hashes {
     let bytes = std::fs::read(path).unwrap_or_default();
-    bytes.chunks_exact(32).filter_map(|hash| hash.try_into().ok()).collect()
+    bytes.as_chunks().0.iter().copied().collect()
 }
 
 /// The hash of an input.

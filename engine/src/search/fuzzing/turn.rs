@@ -171,7 +171,7 @@ impl Workers<'_, '_> {
             stop_on_first: campaign.stop_on_first,
             found: found.map(OsString::from).collect(),
             not_saved: Vec::new(),
-            group: sharing.map(Sharing::group).unwrap_or_default(),
+            group: sharing.map_or_default(Sharing::group),
             focus: sharing.map(|sharing| sharing.focus().into()),
             // One worker runs what arrives, and the others get what it keeps in the corpus.
             inbox: sharing.filter(|_| number == 0).map(|sharing| sharing.inbox(self.turn.index).into()),

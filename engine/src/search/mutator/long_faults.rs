@@ -120,7 +120,7 @@ fn alone(choice: &Choice, what: ActionKind, span: Time, draw: &mut Draw) -> Opti
 
 /// The nodes that faults may hit.
 fn targets(scenario: &Scenario) -> Vec<ReplicaId> {
-    let exempt = roster_of(scenario).map(|roster| roster.exempt).unwrap_or_default();
+    let exempt = roster_of(scenario).map_or_default(|roster| roster.exempt);
     (0..nodes_of(scenario)).map(ReplicaId).filter(|id| !exempt.has(*id)).collect()
 }
 

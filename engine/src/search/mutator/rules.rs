@@ -39,7 +39,7 @@ pub(super) fn plan(stage: &Stage<'_>, draw: &mut Draw) -> Vec<Action> {
 
 /// A rule with any fault, and those that fire with it.
 pub(super) fn any(stage: &Stage<'_>, draw: &mut Draw) -> Vec<Action> {
-    stage.what(draw).map(|what| of(what, TRIGGERED, stage, draw)).unwrap_or_default()
+    stage.what(draw).map_or_default(|what| of(what, TRIGGERED, stage, draw))
 }
 
 fn of(mut what: ActionKind, triggered: u64, stage: &Stage<'_>, draw: &mut Draw) -> Vec<Action> {

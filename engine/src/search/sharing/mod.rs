@@ -102,7 +102,7 @@ impl Sharing {
             }
             other => other,
         };
-        let (is_reached, first_error) = (store.reached(), probed.as_ref().err().map(rounds::words).unwrap_or_default());
+        let (is_reached, first_error) = (store.reached(), probed.as_ref().err().map_or_default(rounds::words));
         let deadline = Instant::now() + every.saturating_mul(PATIENCE_ROUNDS).max(PATIENCE_MIN);
         let temporary = std::env::temp_dir();
         let no_room = |error| Error::io("write to", &temporary, &error, "set TMPDIR to another folder");
@@ -186,7 +186,7 @@ impl Sharing {
 
     /// The lines for the user since the last call.
     pub(crate) fn take_lines(&self) -> Vec<String> {
-        self.told.lock().map(|told| told.try_iter().collect()).unwrap_or_default()
+        self.told.lock().map_or_default(|told| told.try_iter().collect())
     }
 
     /// Sends what the workers left. Returns false if the store does not answer in time.

@@ -123,7 +123,7 @@ pub(in crate::cluster) struct Checks {
 impl Checks {
     pub(crate) fn new(setting: Rc<Setting>, rules: Rules) -> Checks {
         let mut answers = [Answers::default(); REPLICAS_MAX];
-        for (role, depth) in setting.roles.iter().zip(setting.dry_run.map(|it| it.depths).unwrap_or_default()) {
+        for (role, depth) in setting.roles.iter().zip(setting.dry_run.map_or_default(|it| it.depths)) {
             answers[*role].in_run = answers[*role].in_run.max(depth);
         }
         let (machines, steps, driver, healed_at, counts_from, last_ending) = Default::default();
@@ -416,7 +416,7 @@ impl Service for Checks {
                 ));
             }
         };
-        let ending = self.last_ending.as_ref().map(|it| format!("; {it}")).unwrap_or_default();
+        let ending = self.last_ending.as_ref().map_or_default(|it| format!("; {it}"));
         Shortfall::Broken {
             rule: (liveness::NAME, rule),
             expected: "checks that hold again within the time `recovery`".into(),

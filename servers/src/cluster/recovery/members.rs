@@ -250,7 +250,7 @@ impl Service for Members {
             (Lack::Health, Some(Health::Unhealthy(words, _))) => (UNHEALTHY, format!("was not healthy: {words}")),
             (Lack::Health, _) => (UNHEALTHY, "was not healthy: the command had not ended".into()),
         };
-        let ending = member.last_ending.as_ref().map(|it| format!("; it last ended with {it}")).unwrap_or_default();
+        let ending = member.last_ending.as_ref().map_or_default(|it| format!("; it last ended with {it}"));
         Shortfall::Broken {
             rule: (liveness::NAME, rule),
             expected: "each undamaged node comes back after the faults".into(),

@@ -97,7 +97,7 @@ impl Machine {
         match (fault, step) {
             (Some(Exact::Hold(span)), step) => {
                 let site = step.map(|step| format!("before {}", step.words)).or_else(|| self.words_of_entry());
-                let before = site.map(|site| format!(" {site}")).unwrap_or_default();
+                let before = site.map_or_default(|site| format!(" {site}"));
                 self.exact.hits.push((format!("a thread is held{before}"), Hit::Harmless));
                 self.exact.held.push(self.current);
                 self.thread().held_until = self.clocks[0] + span;

@@ -163,7 +163,7 @@ impl Machine {
     fn of_process(&self, id: Id, names: &[&str]) -> Option<Entry> {
         let process = self.threads.get(&id).map_or(id, |thread| thread.process);
         let (task, threads) = (self.tasks.get(&process)?, self.threads_of(process));
-        let name = self.threads.get(&id).map(Thread::name).unwrap_or_default();
+        let name = self.threads.get(&id).map_or_default(Thread::name);
         let (state, family, count) = (if task.is_stopped { 'T' } else { 'S' }, task.family, threads.len());
         Some(match *names {
             [] => directory(OF_PROCESS.into_iter().chain(["task"])),
@@ -261,8 +261,7 @@ impl Machine {
                 _ => self
                     .host_files
                     .get(Path::new(&mapping.file))
-                    .map(|it| String::from_utf8_lossy(it).into_owned())
-                    .unwrap_or_default(),
+                    .map_or_default(|it| String::from_utf8_lossy(it).into_owned()),
             };
             writeln!(text, "{start:08x}-{end:08x} {} {:08x} 00:00 0 {name}", mapping.permissions, mapping.offset)
                 .ok()?;

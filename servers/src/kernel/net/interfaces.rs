@@ -108,7 +108,7 @@ impl Interface {
         let head =
             [[AF_INET as u8, self.prefix, libc::IFA_F_PERMANENT as u8, scope], self.index.to_le_bytes()].concat();
         let [address, local] = [libc::IFA_ADDRESS, libc::IFA_LOCAL].map(|kind| attribute(kind, &self.address.octets()));
-        let broadcast = self.broadcast().map(|it| attribute(libc::IFA_BROADCAST, &it.octets())).unwrap_or_default();
+        let broadcast = self.broadcast().map_or_default(|it| attribute(libc::IFA_BROADCAST, &it.octets()));
         [head, address, local, broadcast, attribute(libc::IFA_LABEL, &self.c_name())].concat()
     }
 

@@ -137,7 +137,7 @@ impl Actions {
 
     /// A new program keeps only the signals that are ignored.
     pub(crate) fn reset_handlers(&mut self) {
-        for action in self.0.iter_mut() {
+        for action in &mut self.0 {
             *action = Action { handler: action.is_ignore().into(), ..Action::default() };
         }
     }

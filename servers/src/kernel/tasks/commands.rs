@@ -232,7 +232,7 @@ impl Machine {
     }
 
     fn flush_lines(&mut self, command: Id) {
-        let lines = self.commands.get_mut(&command).map(|it| std::mem::take(&mut it.lines)).unwrap_or_default();
+        let lines = self.commands.get_mut(&command).map_or_default(|it| std::mem::take(&mut it.lines));
         for (stream, line) in (1..).zip(lines).filter(|(_, line)| !line.is_empty()) {
             self.effects.push(Effect::Line(command, stream, self.text(&line)));
         }

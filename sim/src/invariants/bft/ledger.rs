@@ -33,7 +33,7 @@ impl Ledger {
     /// The signers of a vote that this replica knows, or that any does.
     pub(super) fn signers(&self, vote: Vote, at: Option<ReplicaId>) -> ReplicaSet {
         let tally = self.tallies.iter().rfind(|tally| tally.vote == vote);
-        tally.map(|tally| at.map_or(tally.signers, |id| tally.known[id.index()])).unwrap_or_default()
+        tally.map_or_default(|tally| at.map_or(tally.signers, |id| tally.known[id.index()]))
     }
 
     /// The validators of which this replica knows any such vote.

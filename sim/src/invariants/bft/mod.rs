@@ -178,7 +178,7 @@ impl Bft {
         let parts = [
             context.seen.what.kind() as u64,
             vote.stage as u64 * 2 + u64::from(vote.value.is_some()),
-            u64::from(u32::BITS - vote.round.leading_zeros()).min(4),
+            u64::from(vote.round.bit_width()).min(4),
             ((vote.height, vote.round).cmp(&(height, round)) as i8 + 1) as u64,
             relation(ledger.lock(context.id, vote.round)),
             locks >> 1,

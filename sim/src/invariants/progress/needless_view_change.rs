@@ -138,7 +138,7 @@ impl Invariant for NeedlessViewChange {
             | Observation::StatusChanged { status: Status::ViewChange, view, .. } => {
                 violation = self.started(context, view);
                 // A primary that restarts may have led its view, and asks for the next one at once.
-                self.left[context.id.index()] = Some(now).filter(|_| context.me.status != Status::Recovering);
+                self.left[context.id.index()] = (context.me.status != Status::Recovering).then_some(now);
             }
             Observation::Conditions { sound, .. } => {
                 self.touched = true;

@@ -187,7 +187,7 @@ fn own(clocks: Clocks) -> i64 {
 fn marzullo(sources: &[Interval], ended_count: bool) -> (usize, Interval) {
     let mut edges = [(0, false); 2 * REPLICAS_MAX];
     let edges = &mut edges[..2 * sources.len()];
-    for (pair, source) in edges.chunks_exact_mut(2).zip(sources) {
+    for (pair, source) in edges.as_chunks_mut::<2>().0.iter_mut().zip(sources) {
         // At equal positions, intervals begin before others end: they have that position in common.
         pair[0] = (source.low, false);
         pair[1] = (source.high, true);

@@ -197,7 +197,7 @@ impl Superblock {
 
     /// The newest intact copy in `bytes`; the default if there is none. A planted bug does not have the copies `checked`.
     pub fn newest(bytes: &[u8], checked: bool) -> Superblock {
-        let copies = bytes.chunks_exact(SUPERBLOCK_BYTES as usize).filter_map(|copy| Superblock::read(copy, checked));
+        let copies = superblocks(bytes).filter_map(|copy| Superblock::read(copy, checked));
         copies.max_by_key(|copy| copy.sequence).unwrap_or_default()
     }
 
@@ -205,7 +205,7 @@ impl Superblock {
     /// damaged.
     pub fn missing(newest: Superblock, bytes: &[u8]) -> impl Iterator<Item = u64> {
         let in_turn = move |copy: &u64| (copy ^ newest.sequence).is_multiple_of(SUPERBLOCK_COPIES / 2);
-        let copies = (0..).zip(bytes.chunks_exact(SUPERBLOCK_BYTES as usize));
+        let copies = (0..).zip(superblocks(bytes));
         let missing = copies.filter(move |(_, copy)| Superblock::decode(copy) != Some(newest));
         missing.map(|(copy, _)| copy).filter(in_turn)
     }
@@ -217,7 +217,7 @@ impl Superblock {
         let mut wanted = Vec::new();
         before.encode(&mut wanted);
         let out_of_turn = |copy: &u64| !(copy ^ newest.sequence).is_multiple_of(SUPERBLOCK_COPIES / 2);
-        let copies = (0..).zip(bytes.chunks_exact(SUPERBLOCK_BYTES as usize));
+        let copies = (0..).zip(superblocks(bytes));
         let unlike = copies.filter(|(_, copy)| before.sequence + 1 != newest.sequence || !copy.starts_with(&wanted));
         unlike.map(|(copy, _)| copy).filter(out_of_turn).collect()
     }
@@ -225,7 +225,7 @@ impl Superblock {
     /// The expected content of the other pair of copies: the superblock before the newest. If that cannot be read from
     /// any copy, the newest, which will be written there.
     pub fn before(newest: Superblock, bytes: &[u8]) -> Superblock {
-        let copies = bytes.chunks_exact(SUPERBLOCK_BYTES as usize).filter_map(Superblock::decode);
+        let copies = superblocks(bytes).filter_map(Superblock::decode);
         match copies.filter(|copy| copy.sequence < newest.sequence).max_by_key(|copy| copy.sequence) {
             Some(before) => before,
             None if newest.sequence <= 1 => Superblock::default(),
@@ -250,6 +250,11 @@ pub enum Record {
         /// The number of the part, each [`CHECKPOINT_RECORD`] bytes long.
         part: u64,
     },
+}
+
+/// The bytes of each copy of the superblock.
+fn superblocks(bytes: &[u8]) -> impl Iterator<Item = &[u8]> + Clone {
+    bytes.as_chunks::<{ SUPERBLOCK_BYTES as usize }>().0.iter().map(|copy| &copy[..])
 }
 
 #[cfg(test)]

@@ -211,7 +211,7 @@ fn row(results: &Results, scenarios: &[ScenarioReport]) -> SuiteRow {
     let names = |is_tested| ran().filter(|it| it.untested.is_none() == is_tested).map(|it| it.name.into()).collect();
     let tally = results.tally();
     SuiteRow {
-        suite: share::own().map(|share| share.name.clone()).unwrap_or_default(),
+        suite: share::own().map_or_default(|share| share.name.clone()),
         seed: results.seed.clone(),
         runs: tally.runs,
         passed: tally.passed,

@@ -182,7 +182,7 @@ impl Replays {
     fn start(&self, path: PathBuf) -> Job {
         let ((done, result), turns) = (watch::channel(None), self.turns.clone());
         let file = tempfile::NamedTempFile::new().ok().map(tempfile::NamedTempFile::into_temp_path);
-        let progress = file.as_deref().map(Path::to_path_buf).unwrap_or_default();
+        let progress = file.as_deref().map_or_default(Path::to_path_buf);
         tokio::spawn(async move {
             let _turn = turns.acquire().await;
             let shown = tokio::task::spawn_blocking(move || in_another_process(&path, file.as_deref())).await;

@@ -14,7 +14,7 @@ const SAVE: &str = "--save-failures";
 
 pub(super) fn line(results: &Results) -> String {
     let next = show(results).or_else(|| search_on(results).filter(|_| share::own().is_none()));
-    next.map(|(purpose, command)| format!("Next, to {purpose}: {command}\n")).unwrap_or_default()
+    next.map_or_default(|(purpose, command)| format!("Next, to {purpose}: {command}\n"))
 }
 
 /// The command that shows the first failure, a run that was cut off, or else a known bug.

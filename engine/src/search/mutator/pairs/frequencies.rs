@@ -61,8 +61,7 @@ impl Frequencies {
             return Expected { chance: CERTAIN / 2, usual_chance: CERTAIN / 2, visits: 3 };
         }
         let of = |sums: &Sums| (sums.runs, sums.sites.get(site).copied().unwrap_or_default());
-        let ((all, anywhere), (runs, here)) =
-            (of(&self.all), self.of_scenarios.get(scenario).map(of).unwrap_or_default());
+        let ((all, anywhere), (runs, here)) = (of(&self.all), self.of_scenarios.get(scenario).map_or_default(of));
         let usual_chance = (CERTAIN * (anywhere.0 + 1)).div_ceil(all + 1);
         let visits = here.1.checked_div(here.0).or(anywhere.1.checked_div(anywhere.0)).unwrap_or(1);
         // The other scenarios count as one more run of this one.

@@ -49,10 +49,7 @@ pub fn change_commit(claim: &mut CommitClaim, last: Option<Base>, lie: Lie, liar
     if change_number(&mut claim.op, lie).is_some() {
         return Some(LieClass::FalseClaim);
     }
-    let mut certificate = match &claim.certificate {
-        Some(certificate) => Certificate { checked: false.into(), ..certificate.as_ref().clone() },
-        None => return None,
-    };
+    let mut certificate = Certificate { checked: false.into(), ..claim.certificate.as_deref()?.clone() };
     let acknowledgements = &mut certificate.acknowledgements;
     match lie.how {
         How::Forge => {

@@ -88,8 +88,20 @@ fn fields(body: &Body) -> Vec<(Field, Sort)> {
         }
         Body::StartView(body) => {
             // The proof is the same as in a DoViewChange.
-            let StartView { view: _, op: _, commit: _, log: _, start_op: _, number: _, .. } = **body;
-            let StartView { reasons: _, padding: _, base: _, proof: _, .. } = **body;
+            #[allow(clippy::unneeded_wildcard_pattern, reason = "a renamed field has to be noticed here")]
+            let StartView {
+                view: _,
+                op: _,
+                commit: _,
+                log: _,
+                start_op: _,
+                number: _,
+                reasons: _,
+                padding: _,
+                base: _,
+                proof: _,
+                ..
+            } = **body;
             let numbers = [Field::View, Field::Op, Field::TailLength, Field::RangeStart, Field::RangeEnd, Field::Nonce];
             let proofs = [(Field::Commit, Proven), (Field::Reasons, Proofs)];
             in_log().chain(numbers.map(|field| (field, Number))).chain(proofs).collect()

@@ -288,7 +288,7 @@ fn contents(
         "{}\n![The run](timeline.svg)\n\n{}\n{}{}## Files\n\n| file | content |\n| --- | --- |\n{index}",
         explained.steps_in_markdown(),
         how_to_replay(kmb, &engine, &replay),
-        plan.as_ref().map(native::Plan::section).unwrap_or_default(),
+        plan.as_ref().map_or_default(native::Plan::section),
         described.map(|described| described.versions(&engine)).transpose()?.unwrap_or_default()
     );
     Ok((files, readme))

@@ -118,7 +118,7 @@ impl Plan {
                  vopr check trials/trial-1/history.json --workload {}{}\n\n\
                  Real timing differs from the simulated one, so trials that pass do not show that there is no bug.",
                 plan["cluster"]["workload"].as_str().unwrap_or_default(),
-                plan["cluster"]["consistency"].as_str().map(|it| format!(" --consistency {it}")).unwrap_or_default()
+                plan["cluster"]["consistency"].as_str().map_or_default(|it| format!(" --consistency {it}"))
             ),
         };
         format!("## Without the simulator\n\n{text}\n\n")
