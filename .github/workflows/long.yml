@@ -29,7 +29,7 @@ jobs:
     runs-on: ubuntu-latest
     container:
       # The findings in libraft and in servers are those of Debian 12's packages. Some checks create namespaces.
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       options: --init --privileged
     timeout-minutes: 120
     strategy:

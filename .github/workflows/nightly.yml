@@ -23,7 +23,7 @@ jobs:
     runs-on: ubuntu-latest
     container:
       # ClusterFuzz is tried with the Python of Debian 12, and runs in a network namespace.
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       options: --init --privileged
     timeout-minutes: 60
     steps:

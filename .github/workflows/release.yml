@@ -11,7 +11,7 @@ jobs:
   build:
     runs-on: ubuntu-latest
     # The program needs no newer glibc than that of this image, which is also the image of CI.
-    container: rust:1.95-bookworm
+    container: rust:1.100-bookworm
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v6

@@ -15,8 +15,8 @@
 ################################################################################
 
 FROM gcr.io/oss-fuzz-base/base-builder-rust:ubuntu-24-04
-# The image's own nightly is older than the 2024 edition. This one is what scripts/oss-fuzz-build was tried with.
-ENV RUSTUP_TOOLCHAIN=nightly-2026-05-20
+# The image's own nightly is older than vopr needs. The second variable lets a stable compiler use sanitizers.
+ENV RUSTUP_TOOLCHAIN=1.100.1 RUSTC_BOOTSTRAP=1
 RUN rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal
 # Fill in the address of the repository.
 ARG REPOSITORY=https://repository.example/vopr.git

@@ -28,7 +28,7 @@ pub enum Rollback {
     Always,
 }
 
-/// What scenarios have to know of a deployment besides its [`Layout`](crate::Layout), which is released and gets no field.
+/// What scenarios have to know of a deployment besides its [`Layout`](crate::Layout).
 #[derive(Clone, Debug, Default)]
 #[allow(clippy::struct_excessive_bools, reason = "independent facts about a cluster")]
 pub struct Roster {

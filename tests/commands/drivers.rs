@@ -145,7 +145,7 @@ fn a_command_and_its_worker_make_one_dry_run_of_a_test() {
     };
     let keys = format!("{IDLE}\ncrashes = false\ntest = 'mkdir -p begun'");
     shows_in(here.path(), &keys, &format!("{CALM} --trace-calls calls"), 0, "passed");
-    assert_eq!(starts(), 2, "the rehearsal and the run");
+    assert_eq!(starts(), 2, "the dry run and the run");
 }
 
 #[test]

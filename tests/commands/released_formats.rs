@@ -53,7 +53,7 @@ fn inputs_of_each_target_mean_what_they_meant() {
     }
     let of_swarm = inputs.iter().filter(|(name, _)| name.contains(".swarm."));
     let actions: Vec<Action> = of_swarm.flat_map(|(_, input)| codec::decode(input).actions).collect();
-    assert!(actions.iter().any(|action| action.when.every().is_some()), "standing rules");
+    assert!(actions.iter().any(|action| action.when.every().is_some()), "repeating faults");
     assert!(actions.iter().any(|action| matches!(action.what, ActionKind::Branch { .. })), "branches");
     assert!(actions.iter().any(|action| matches!(action.what, ActionKind::Tune { .. })), "drawn settings");
 }

@@ -39,7 +39,7 @@ fn targets() -> String {
         let names = if target.name == "combined" { format!("all {}", names.len()) } else { names.join(", ") };
         let _ = writeln!(text, "| `{}` | {names} |", target.name);
     }
-    text + "| `swarm` | all of them, and random clusters with standing rules |\n\n"
+    text + "| `swarm` | all of them, and random clusters with repeating faults |\n\n"
 }
 
 /// The faults and lies that may be laid over the scenarios of each target, as CSV.

@@ -173,8 +173,7 @@ pub fn sentence(invariant: &str) -> Option<&'static str> {
         .map(|judged| (judged.name, judged.sentence))
         .chain(bft::SENTENCES)
         .chain([hardening])
-        .chain(crate::workloads::INVARIANTS)
-        .chain(crate::workloads::LATER_INVARIANTS);
+        .chain(crate::workloads::INVARIANTS);
     all.find(|(name, _)| *name == invariant).map(|(_, sentence)| sentence)
 }
 

@@ -31,7 +31,6 @@ pub use echo::Echo;
 pub use ids::UniqueIds;
 pub use log::Log;
 pub use modelled::Modelled;
-pub(crate) use named::LATER_INVARIANTS;
 #[doc(hidden)]
 pub use named::{INVARIANTS, names};
 pub use named::{Named, named};

@@ -68,7 +68,7 @@ const ALL: &[NamedWorkload] = &[
 const IMPLIED_LEVELS: [(&str, &str); 2] = [("mutex", "mutex"), ("total-queue", "at-least-once")];
 
 /// Invariants of the built-in workloads besides `linearizability`, each with its sentence.
-pub const INVARIANTS: [(&str, &str); 7] = [
+pub const INVARIANTS: [(&str, &str); 11] = [
     (
         "sequential_consistency",
         "Sequential consistency: one order of all operations, which keeps the order of each session, explains every read.",
@@ -79,10 +79,6 @@ pub const INVARIANTS: [(&str, &str); 7] = [
     ("isolation", "Isolation: the transactions show no anomaly that the declared isolation level forbids."),
     ("unique_ids", "Unique ids: no id is handed out twice."),
     ("echo", "Echo: each reply repeats its request."),
-];
-
-/// The other invariants of the built-in workloads. The length of [`INVARIANTS`] is part of its released type.
-pub(crate) const LATER_INVARIANTS: [(&str, &str); 4] = [
     ("watch", "Watch: a stream delivers every event after its position once, in order, and with its whole revision."),
     ("bank", "Bank: every read finds the same total, and the final balances match the transfers."),
     ("lock", "Lock: it has one holder at a time, or its tokens grow and a write with a stale token is refused."),

@@ -1,7 +1,7 @@
 # The builder of ClusterFuzzLite.
 FROM gcr.io/oss-fuzz-base/base-builder-rust:v1
-# The image's own nightly is older than vopr needs.
-ENV RUSTUP_TOOLCHAIN=nightly-2026-05-20
+# The image's own nightly is older than vopr needs. The second variable lets a stable compiler use sanitizers.
+ENV RUSTUP_TOOLCHAIN=1.100.1 RUSTC_BOOTSTRAP=1
 RUN rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal
 COPY . $SRC/project
 WORKDIR $SRC/project

@@ -303,7 +303,7 @@ impl Coverage {
             let new = up_to_it & !self.pairs[fact];
             self.pairs[fact] |= new;
             for other in each_fact(new) {
-                // The size of the map is released, so the pairs share a region with the hashed words.
+                // The map has a fixed size, so the pairs share a region with the hashed words.
                 self.mark(REPLICAS.start + (fact * (fact + 1) / 2 + other) as u32);
             }
         }

@@ -5,7 +5,7 @@ use sim::Bug;
 
 macro_rules! bugs {
     ($($variant:ident $name:literal: $breaks:literal, caught by $caught_by:tt, from $origin:literal, in $target:literal $scenarios:tt;)*) => {
-        /// The first bugs of [`BUGS`], in its order. The enum is released, so later bugs have no variant.
+        /// The bugs of [`BUGS`], in its order.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         #[repr(usize)]
         pub enum PlantedBug {
@@ -20,106 +20,12 @@ macro_rules! bugs {
             origin: $origin,
             target: $target,
             scenarios: &$scenarios,
-        },)*
-            OUTSIDER_NEVER_FOLLOWS,
-            COMMIT_NEVER_PROVEN,
-            UNKNOWN_SESSION_IGNORED,
-            OWN_CHECKPOINT_AWAITED,
-            LEFTOVER_COMES_BACK,
-            MISLED_LOG_CUT_TOO_FAR,
-            EQUIVOCATION_NEVER_COMPARED,
-            SECOND_START_NOT_RECORDED,
-        ];
+        },)*];
 
         #[cfg(test)]
         pub const VARIANTS: &[&str] = &[$(stringify!($variant)),*];
     };
 }
-
-/// The bugs behind those of [`PlantedBug`], with their places in [`BUGS`].
-#[derive(Clone, Copy)]
-pub(crate) enum LaterBug {
-    OutsiderNeverFollows = PlantedBug::ConfigurationInHeaderOnly as isize + 1,
-    CommitNeverProven,
-    UnknownSessionIgnored,
-    OwnCheckpointAwaited,
-    LeftoverComesBack,
-    MisledLogCutTooFar,
-    EquivocationNeverCompared,
-    SecondStartNotRecorded,
-}
-
-const OUTSIDER_NEVER_FOLLOWS: Bug = Bug {
-    name: "outsider-never-follows",
-    breaks: "a removed replica that has missed that it was added again rejects the votes of the members that need it",
-    caught_by: &["liveness"],
-    origin: "found here by standing rules",
-    target: "reconfiguration",
-    scenarios: &[],
-};
-
-const COMMIT_NEVER_PROVEN: Bug = Bug {
-    name: "commit-never-proven",
-    breaks: "a new primary collects no certificate for a commit that only it knows of, so its backups never commit",
-    caught_by: &["liveness"],
-    origin: "found here by the benchmark of mutants",
-    target: "swarm",
-    scenarios: &[],
-};
-
-const UNKNOWN_SESSION_IGNORED: Bug = Bug {
-    name: "unknown-session-ignored",
-    breaks: "a backup from which a lying primary has hidden a session sees no stall when that session's request waits",
-    caught_by: &["liveness"],
-    origin: "found here by standing rules",
-    target: "swarm",
-    scenarios: &[],
-};
-
-const OWN_CHECKPOINT_AWAITED: Bug = Bug {
-    name: "own-checkpoint-awaited",
-    breaks: "a replica without room for a view's log waits for a checkpoint of its own that is not due",
-    caught_by: &["liveness"],
-    origin: "found here by standing rules",
-    target: "swarm",
-    scenarios: &[],
-};
-
-const LEFTOVER_COMES_BACK: Bug = Bug {
-    name: "leftover-comes-back",
-    breaks: "after a lost write, a restart believes the other entry that a lying primary had sent for that op",
-    caught_by: &["corruption_detection"],
-    origin: "found here by standing rules",
-    target: "swarm",
-    scenarios: &[],
-};
-
-const MISLED_LOG_CUT_TOO_FAR: Bug = Bug {
-    name: "misled-log-cut-too-far",
-    breaks: "a backup that a liar has misled cuts its log back to before the beginning of the log that replaces it",
-    caught_by: &["vsr_prefix_property"],
-    origin: "found here by standing rules",
-    target: "swarm",
-    scenarios: &[],
-};
-
-const EQUIVOCATION_NEVER_COMPARED: Bug = Bug {
-    name: "equivocation-never-compared",
-    breaks: "a backup that holds a liar's other entry ignores the log of the view, which would prove the lie",
-    caught_by: &["liveness"],
-    origin: "found here by standing rules",
-    target: "swarm",
-    scenarios: &[],
-};
-
-const SECOND_START_NOT_RECORDED: Bug = Bug {
-    name: "second-start-not-recorded",
-    breaks: "a restarted backup takes a liar's longer start of the same view, and its superblock keeps the first",
-    caught_by: &["vsr_recovery_safety"],
-    origin: "found here by standing rules",
-    target: "swarm",
-    scenarios: &[],
-};
 
 bugs! {
     ViewChangeOverwritesCommitted "view-change-overwrites-committed":
@@ -670,4 +576,36 @@ bugs! {
         "a restart takes a damaged change of the members from its header, and never writes the entry again",
         caught by ["corruption_detection"], from "found here by combined",
         in "combined" [];
+    OutsiderNeverFollows "outsider-never-follows":
+        "a removed replica that has missed that it was added again rejects the votes of the members that need it",
+        caught by ["liveness"], from "found here by repeating faults",
+        in "reconfiguration" [];
+    CommitNeverProven "commit-never-proven":
+        "a new primary collects no certificate for a commit that only it knows of, so its backups never commit",
+        caught by ["liveness"], from "found here by the benchmark of mutants",
+        in "swarm" [];
+    UnknownSessionIgnored "unknown-session-ignored":
+        "a backup from which a lying primary has hidden a session sees no stall when that session's request waits",
+        caught by ["liveness"], from "found here by repeating faults",
+        in "swarm" [];
+    OwnCheckpointAwaited "own-checkpoint-awaited":
+        "a replica without room for a view's log waits for a checkpoint of its own that is not due",
+        caught by ["liveness"], from "found here by repeating faults",
+        in "swarm" [];
+    LeftoverComesBack "leftover-comes-back":
+        "after a lost write, a restart believes the other entry that a lying primary had sent for that op",
+        caught by ["corruption_detection"], from "found here by repeating faults",
+        in "swarm" [];
+    MisledLogCutTooFar "misled-log-cut-too-far":
+        "a backup that a liar has misled cuts its log back to before the beginning of the log that replaces it",
+        caught by ["vsr_prefix_property"], from "found here by repeating faults",
+        in "swarm" [];
+    EquivocationNeverCompared "equivocation-never-compared":
+        "a backup that holds a liar's other entry ignores the log of the view, which would prove the lie",
+        caught by ["liveness"], from "found here by repeating faults",
+        in "swarm" [];
+    SecondStartNotRecorded "second-start-not-recorded":
+        "a restarted backup takes a liar's longer start of the same view, and its superblock keeps the first",
+        caught by ["vsr_recovery_safety"], from "found here by repeating faults",
+        in "swarm" [];
 }

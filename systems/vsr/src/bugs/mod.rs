@@ -7,7 +7,6 @@ use sim::BugSet;
 
 mod list;
 
-pub(crate) use list::LaterBug;
 pub use list::{BUGS, PlantedBug};
 
 /// The bugs that are switched on in a replica.
@@ -22,11 +21,6 @@ impl Bugs {
 
     /// Whether `bug` is switched on.
     pub fn on(self, bug: PlantedBug) -> bool {
-        cfg!(feature = "planted-bugs") && self.0.has(bug as usize)
-    }
-
-    /// The same for a bug that [`PlantedBug`] has no variant for.
-    pub(crate) fn has(self, bug: LaterBug) -> bool {
         cfg!(feature = "planted-bugs") && self.0.has(bug as usize)
     }
 }

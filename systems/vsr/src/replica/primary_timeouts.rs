@@ -18,7 +18,7 @@
 use sim::base::ids::REPLICAS_MAX;
 use sim::{Env, Observation, ReplicaId, Request, Status, Time};
 
-use crate::bugs::{LaterBug, PlantedBug};
+use crate::bugs::PlantedBug;
 use crate::parts::{ClientTable, Parts, SessionStatus};
 use crate::replica::{HEARTBEAT_TIMER, Vsr};
 use crate::state::membership::Kind;
@@ -65,7 +65,7 @@ impl<P: Parts> Vsr<P> {
             self.primary_timeouts.request_waits |= match self.sessions.session_status(request, self.executed) {
                 SessionStatus::New | SessionStatus::Logged => true,
                 // A lying primary may have registered the session with the other backups, who now need this vote.
-                SessionStatus::Unknown if !self.bugs.has(LaterBug::UnknownSessionIgnored) => {
+                SessionStatus::Unknown if !self.bugs.on(PlantedBug::UnknownSessionIgnored) => {
                     self.distrusts() && u64::from(request.session) > self.commit
                 }
                 _ => false,

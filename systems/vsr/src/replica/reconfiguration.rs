@@ -7,7 +7,7 @@ use sim::base::ids::REPLICAS_MAX;
 use sim::config::membership::Configuration;
 use sim::{Env, Observation, RejectReason, ReplicaId, ReplicaSet, Status};
 
-use crate::bugs::{LaterBug, PlantedBug};
+use crate::bugs::PlantedBug;
 use crate::log::configuration;
 use crate::log::entry::{Entry, Place};
 use crate::messages::message::{Body, Message};
@@ -196,7 +196,7 @@ impl<P: Parts> Vsr<P> {
     /// Whether this replica does not hear a primary, and has an older configuration than the one of op `configuration`.
     fn has_missed(&self, configuration: u64) -> bool {
         // An outsider never votes by itself, and cannot tell whether there is a primary.
-        let is_outside = self.is_outsider() && !self.bugs.has(LaterBug::OutsiderNeverFollows);
+        let is_outside = self.is_outsider() && !self.bugs.on(PlantedBug::OutsiderNeverFollows);
         let waits = self.status != Status::Normal || self.own_vote > self.view || is_outside;
         // Where the members are fixed, only a liar names a change.
         let is_newer = configuration > self.configuration().op && !self.membership.is_fixed();

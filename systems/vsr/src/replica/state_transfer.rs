@@ -12,7 +12,7 @@ use std::rc::Rc;
 
 use sim::{Env, Observation, RejectReason, ReplicaId, Status, Time, TimerId};
 
-use crate::bugs::{Bugs, LaterBug, PlantedBug};
+use crate::bugs::{Bugs, PlantedBug};
 use crate::log::{Base, Log, Tail};
 use crate::messages::message::{Body, StateChunk};
 use crate::parts::Parts;
@@ -94,7 +94,7 @@ impl<P: Parts> Vsr<P> {
         let slots = self.journal.layout().slots;
         let mut at_least = tail.base.op.max(tail.last_op().saturating_sub(slots));
         // Its own checkpoint makes room only if that is due already, since it executes nothing without the new log.
-        if at_least <= self.executed && !self.bugs.has(LaterBug::OwnCheckpointAwaited) {
+        if at_least <= self.executed && !self.bugs.on(PlantedBug::OwnCheckpointAwaited) {
             at_least = at_least.next_multiple_of(self.cluster.checkpoint_interval.max(1).into());
         }
         if at_least <= self.executed {

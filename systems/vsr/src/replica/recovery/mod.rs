@@ -21,7 +21,7 @@ use std::rc::Rc;
 use sim::config::membership::Configuration;
 use sim::{Env, IoId, IoResult, Observation, Status, System};
 
-use crate::bugs::{Bugs, LaterBug, PlantedBug};
+use crate::bugs::{Bugs, PlantedBug};
 use crate::log::entry::Entry;
 use crate::log::{Base, Log};
 use crate::parts::{ClientTable, Parts};
@@ -227,7 +227,7 @@ impl<P: Parts> Vsr<P> {
                             loader.log.push(Rc::new(entry));
                         }
                         end @ (Found::End | Found::Lost) => {
-                            if self.cluster.byzantine > 0 && !self.bugs.has(LaterBug::LeftoverComesBack) {
+                            if self.cluster.byzantine > 0 && !self.bugs.on(PlantedBug::LeftoverComesBack) {
                                 let rest = &bytes[((op - loader.first) * layout.entry_place) as usize..];
                                 let entries = rest.chunks_exact(layout.entry_place as usize).filter_map(Entry::decode);
                                 loader.leftovers.extend(entries.filter(|entry| entry.op >= op));

@@ -8,7 +8,7 @@ use std::rc::Rc;
 
 use sim::{Env, RejectReason, ReplicaId, Status};
 
-use crate::bugs::{LaterBug, PlantedBug};
+use crate::bugs::PlantedBug;
 use crate::log::Tail;
 use crate::log::entry::Entry;
 use crate::messages::message::{Body, StartView};
@@ -40,7 +40,7 @@ impl<P: Parts> Vsr<P> {
     /// Backup: compares its log with that in a further StartView of its view. The primary might never resend the first
     /// entry that differs. If it has dropped that entry, the lie cannot be proven any more, and a state replaces the log.
     pub(crate) fn compare_again(&mut self, env: &mut Env<'_, Self>, from: ReplicaId, body: &StartView) {
-        if !self.distrusts() || self.bugs.has(LaterBug::EquivocationNeverCompared) {
+        if !self.distrusts() || self.bugs.on(PlantedBug::EquivocationNeverCompared) {
             return;
         }
         let parts_at_base = self.log.get(body.base.op).is_some_and(|own| own.hash != body.base.hash);

@@ -15,7 +15,7 @@ use std::rc::Rc;
 
 use sim::{Env, Observation, RejectReason, ReplicaId, Status, Time};
 
-use crate::bugs::{LaterBug, PlantedBug};
+use crate::bugs::PlantedBug;
 use crate::log::{Log, Tail};
 use crate::messages::log_selection::{Choice, Claim, choose};
 use crate::messages::message::{Body, DoViewChange, Message, StartView, Vote};
@@ -368,7 +368,7 @@ impl<P: Parts> Vsr<P> {
         self.do_view_changes = Default::default();
         // This replica may know of a commit from the votes for an earlier view, or from its checkpoint.
         self.lacks_proof =
-            self.commit > commit.max(self.commit_claim().op) && !self.bugs.has(LaterBug::CommitNeverProven);
+            self.commit > commit.max(self.commit_claim().op) && !self.bugs.on(PlantedBug::CommitNeverProven);
         self.start_view(env, view, log.tail(), op, commit);
         if self.bugs.on(PlantedBug::TimestampReassignedByNewPrimary) {
             for entry in self.log.since(self.commit + 1).to_vec() {
@@ -440,7 +440,7 @@ impl<P: Parts> Vsr<P> {
         if self.is_primary() && self.bugs.on(PlantedBug::PositionRegression) {
             self.executed = self.executed.saturating_sub(1);
         }
-        if again && start_op > self.start_op && self.distrusts() && !self.bugs.has(LaterBug::SecondStartNotRecorded) {
+        if again && start_op > self.start_op && self.distrusts() && !self.bugs.on(PlantedBug::SecondStartNotRecorded) {
             // A liar has started the view twice. A restart keeps entries of earlier views only if the superblock names them.
             self.journal.replaced(self.log.last_op() + 1, true);
         }
@@ -642,7 +642,7 @@ impl<P: Parts> Vsr<P> {
             self.ask_for_state_before(env, from, body.tail());
             return Ok(());
         }
-        let cuts_too_far = misled && self.bugs.has(LaterBug::MisledLogCutTooFar);
+        let cuts_too_far = misled && self.bugs.on(PlantedBug::MisledLogCutTooFar);
         if self.has_forgotten(body.view) && !cuts_too_far {
             self.send(env, from, Body::RequestStartView { view: body.view + 1, number: self.boot_number });
             return Err(RejectReason::WrongStatus);
