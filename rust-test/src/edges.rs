@@ -28,9 +28,9 @@ pub(crate) fn build(program: &TestProgram, folder: &Path) -> Result<PathBuf, Str
         .stdin(Stdio::null())
         .output()
         .map_err(|error| format!("cannot start cargo: {error}"))?;
-    let (messages, start) = (String::from_utf8_lossy(&output.stdout), format!("/{}-", program.name));
+    let (messages, start) = (String::from_utf8_lossy(&output.stdout), format!("{}-", program.name));
     let mut programs = messages.split("\"executable\":\"").skip(1).filter_map(|rest| rest.split('"').next());
-    let own = programs.find(|path| path.rsplit_once("/deps").is_some_and(|(_, file)| file.starts_with(&start)));
+    let own = programs.find(|path| path.rsplit_once('/').is_some_and(|(_, file)| file.starts_with(&start)));
     own.filter(|_| output.status.success())
         .map(PathBuf::from)
         .ok_or_else(|| format!("cargo has not built it:\n{}", String::from_utf8_lossy(&output.stderr).trim_end()))

@@ -28,8 +28,7 @@ impl TestProgram {
         }
         let file = path.file_name().unwrap_or_default().to_string_lossy();
         let name = file.rsplit_once('-').map_or(&*file, |(name, _)| name).into();
-        let folder = path.parent().unwrap_or(&path);
-        let profile = folder.parent().filter(|_| folder.ends_with("deps")).unwrap_or(folder).into();
+        let profile = profile_of(&path).into();
         let package = env::var_os("CARGO_MANIFEST_DIR").map_or_else(env::current_dir, |folder| Ok(folder.into()));
         let package = package.map_err(|error| format!("the package's folder cannot be found: {error}"))?;
         Ok(TestProgram { test, path, name, profile, package })
@@ -70,6 +69,14 @@ impl TestProgram {
         let more = if is_ignored { " --include-ignored" } else { "" };
         format!("cargo test {} -- --exact {}{more}", options.join(" "), self.test)
     }
+}
+
+/// Cargo puts a test program into `PROFILE/build/PACKAGE/HASH/out`. Before Rust 1.100, which a product may pin, it put
+/// it into `PROFILE/deps`.
+fn profile_of(program: &Path) -> &Path {
+    let folder = program.parent().unwrap_or(program);
+    let below = if folder.ends_with("out") { 4 } else { usize::from(folder.ends_with("deps")) };
+    folder.ancestors().nth(below).unwrap_or(folder)
 }
 
 /// A word as a shell needs it.
@@ -140,6 +147,13 @@ mod tests {
             ("src/bin/server.rs", "server", "--bin server"),
         ] {
             assert_eq!(target(&format!("/t/a.d: {root} other.rs\n"), name).join(" "), options);
+        }
+    }
+
+    #[test]
+    fn the_profile_is_found_in_both_layouts_of_cargo() {
+        for program in ["/t/debug/build/store/1f/out/store-1f", "/t/debug/deps/store-1f", "/t/debug/store-1f"] {
+            assert_eq!(profile_of(Path::new(program)), Path::new("/t/debug"));
         }
     }
 

@@ -111,7 +111,7 @@ pub mod scenarios {
 /// What [`fuzz_target!`] expands to.
 #[doc(hidden)]
 pub mod for_macros {
-    pub use engine::entry::fuzz_entry;
+    pub use engine::libfuzzer_hooks;
 
     pub use crate::built_in::register as register_systems;
 }

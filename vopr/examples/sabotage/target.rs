@@ -5,7 +5,8 @@
 mod replica;
 mod scripts;
 
-vopr::fuzz_target!("own", {
+// Outside of cargo-fuzz, the crate `vopr` has hooks of its own, so this program does not link it.
+engine::libfuzzer_hooks!("own", {
     scripts::add();
-    vopr::FuzzSetup::of::<replica::Replica>()
+    engine::entry::fuzz_entry::Setup::of::<replica::Replica>()
 });

@@ -38,6 +38,35 @@ use opening::Opening;
 use setup::Settings;
 pub use setup::Setup;
 
+/// The functions that libFuzzer calls, for a target and its [`Setup`].
+#[macro_export]
+macro_rules! libfuzzer_hooks {
+    ($target:literal, $setup:expr) => {
+        const _: () = {
+            use ::std::ffi::{c_char, c_int};
+
+            #[unsafe(no_mangle)]
+            unsafe extern "C" fn LLVMFuzzerInitialize(count: *mut c_int, arguments: *mut *mut *const c_char) -> c_int {
+                let setup = $setup;
+                // SAFETY: libFuzzer passes the arguments of `main`, to be changed.
+                unsafe { $crate::entry::fuzz_entry::hooks::initialize($target, setup, count, arguments) };
+                0
+            }
+
+            /// libfuzzer-sys calls this for each input.
+            #[unsafe(no_mangle)]
+            #[allow(improper_ctypes_definitions)]
+            extern "C" fn rust_fuzzer_test_input(input: &[u8]) -> i32 {
+                $crate::entry::fuzz_entry::hooks::test_input($target, input)
+            }
+        };
+
+        ::libfuzzer_sys::fuzz_mutator!(|data: &mut [u8], size: usize, max_size: usize, seed: u32| {
+            $crate::entry::fuzz_entry::mutate($target, data, size, max_size, seed, ::libfuzzer_sys::fuzzer_mutate)
+        });
+    };
+}
+
 struct RunningTarget {
     executor: Executor,
     target: Target,
