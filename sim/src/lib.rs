@@ -48,6 +48,6 @@ pub use protocol::step::{Handling, Step};
 pub use protocol::terms::Terms;
 pub use runner::{Runner, runner};
 pub use world::World;
-pub use world::branch::{Branch, Onward};
+pub use world::case::{Branch, Onward};
 pub use world::case::{Case, Outcome, RunOptions, Verdict};
 pub use world::system::{AdminCommand, Bug, BugSet, ClusterSpec, Env, System};

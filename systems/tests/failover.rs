@@ -2,7 +2,7 @@
 
 use std::cell::Cell;
 
-use engine::execute::patience::patient_verdict;
+use engine::execute::executor::patient_verdict;
 use engine::measure::bench::control::Control;
 use engine::search::explore::Exploration;
 use engine::search::targets::Target;

@@ -315,7 +315,7 @@ fn only_these_stalls_end_by_themselves() {
         for (name, kmb) in files(folder) {
             let is_stall = kmb.expected.is_some_and(|it| sim::invariants::is_absence(&it.invariant));
             let verdict = || {
-                engine::execute::patience::patient_verdict(
+                engine::execute::executor::patient_verdict(
                     engine::systems::Engine::for_case(&kmb.case).unwrap(),
                     Known::default(),
                     &kmb.case,

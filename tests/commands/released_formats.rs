@@ -40,6 +40,14 @@ pub(super) fn each(list: &Value, key: &str) -> Value {
     list.as_array().expect("a list").iter().map(|item| item[key].clone()).collect()
 }
 
+/// Version 6 of `.kmb` encodes steps in another way, so these cases have other names. 0.8.0 gives them the same digests.
+const WITH_STEPS: [(&str, &str); 4] = [
+    ("197483f22a0e", "eb2b5709f147"),
+    ("587c9dcaf48e", "b760da28e636"),
+    ("c25cec93797c", "1a52539c5e01"),
+    ("d3c39e0ecafd", "61ae7da303e7"),
+];
+
 /// An input is named `SYSTEM.TARGET.CASE`, after the case that the release made of it. `systems/tests/released.rs` has
 /// the same test for other systems.
 #[test]
@@ -49,7 +57,10 @@ fn inputs_of_each_target_mean_what_they_meant() {
     for (wanted, input) in &inputs {
         let target = wanted.split('.').nth(1).expect("a target");
         let case = Target::find(&REFERENCE, target, None).unwrap().case(&[], input);
-        assert_eq!(&format!("vsr.{target}.{}", name(case)), wanted);
+        let renamed = WITH_STEPS.iter().find(|(before, _)| wanted.ends_with(before));
+        assert_eq!(case.steps.is_some(), renamed.is_some(), "{wanted}");
+        let wanted = renamed.map_or(wanted.clone(), |(before, now)| wanted.replace(before, now));
+        assert_eq!(format!("vsr.{target}.{}", name(case)), wanted);
     }
     let of_swarm = inputs.iter().filter(|(name, _)| name.contains(".swarm."));
     let actions: Vec<Action> = of_swarm.flat_map(|(_, input)| codec::decode(input).actions).collect();

@@ -431,3 +431,26 @@ fn a_packed_report_replays_once_its_password_is_supplied() {
     leaks.assert_none();
     assert!(read(&report.join("README.md")).replace('\\', "").contains("DB_PASSWORD"));
 }
+
+#[test]
+fn a_store_and_a_replay_tell_two_clusters_apart() {
+    let here = directory();
+    let here = here.path();
+    let runs = "while :; do echo vopr always 1 it runs; sleep 0.2; done";
+    write(&here.join("cluster.toml"), 0o644, &format!("node = '''{ONCE}; once stale; {runs}'''"));
+    write(&here.join("other.toml"), 0o644, &format!("disk_errors = false\nnode = '{runs}'"));
+    let fuzz = |name: &str, output: &str, runs: u8| {
+        let line = format!("fuzz --system {name}.toml --runs {runs} --seed 1 --jobs 1 --no-minimize --share store");
+        let code = vopr(here, &format!("{line} --output-dir {output}")).output().expect("it runs").status.code();
+        (code, crate::support::kmb_files(&here.join(output)))
+    };
+    let (code, found) = fuzz("cluster", "found", 10);
+    assert_eq!((code, found.len()), (Some(1), 1));
+    assert_eq!(fuzz("cluster", "received", 1).1.len(), 1, "the same cluster gets the finding");
+    assert_eq!(fuzz("other", "unrelated", 4), (Some(0), Vec::new()));
+    vopr(here, "repro --system other.toml")
+        .arg(&found[0])
+        .assert()
+        .code(6)
+        .stdout(predicates::str::contains("another cluster"));
+}

@@ -24,7 +24,8 @@ fn on_cluster(here: &Path, command: &str) -> assert_cmd::Command {
 /// Minimizes the first failure, and returns the report and the steps that `explain` then lists.
 fn minimized(here: &Path) -> (String, Vec<String>) {
     fs::copy(&kmb_files(&here.join("failures"))[0], here.join("found.kmb")).expect("a failure file");
-    assert_eq!(fs::read(here.join("found.kmb")).expect("a file")[8], 5, "it stores its steps");
+    let found = engine::stored::kmb::Failure::read(&here.join("found.kmb")).expect("a failure file");
+    assert!(found.case.steps.is_some(), "it stores its steps");
     let report = stdout(&mut on_cluster(here, "minimize found.kmb --jobs 1 --output small.kmb"), 0);
     for file in ["found.kmb", "small.kmb"] {
         let replay = stdout(&mut on_cluster(here, &format!("repro {file}")), 1);

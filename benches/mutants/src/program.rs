@@ -13,7 +13,7 @@ use engine::systems::{Engine, SystemEntry, runs_ended};
 use sim::{Case, Verdict};
 use switches::{acting, choose, setting};
 use engine::measure::bench::control::Control;
-use engine::execute::patience::patient_verdict;
+use engine::execute::executor::patient_verdict;
 
 const RANDOM_RUNS: u64 = 1_000;
 /// A mutant that acts in more of them is left out: it is either shallow or harmless, and would be tried in most runs.

@@ -239,3 +239,10 @@ impl Run<'_> {
         Failure { step: self.result.cause().and_then(|cause| cause.step.clone()), ..file }
     }
 }
+
+/// The verdict on a case if its stall is confirmed by waiting, as in a search.
+pub fn patient_verdict(engine: Engine, known: Known, case: &Case) -> sim::Verdict {
+    let options = RunOptions { confirms_stall: true, ..RunOptions::PLAIN };
+    let origin = Origin::Run { seed: case.seed, scenario: case.scenario.clone() };
+    Executor::new(engine, known).run(Job { case: case.clone(), options, origin }).outcome.verdict
+}

@@ -35,10 +35,3 @@ pub(super) fn longer(engine: &Engine, case: &Case, violation: &Violation) -> Opt
     }
     Some(longer)
 }
-
-/// The verdict on a case if its stall is confirmed by waiting, as in a search.
-pub fn patient_verdict(engine: Engine, known: Known, case: &Case) -> Verdict {
-    let options = RunOptions { confirms_stall: true, ..RunOptions::PLAIN };
-    let origin = Origin::Run { seed: case.seed, scenario: case.scenario.clone() };
-    Executor::new(engine, known).run(Job { case: case.clone(), options, origin }).outcome.verdict
-}

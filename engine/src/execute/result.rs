@@ -41,6 +41,11 @@ impl RunResult {
         }
     }
 
+    /// That of the last run of an engine, without known causes.
+    pub fn of_last_run(engine: &crate::systems::Engine, outcome: &Outcome) -> Self {
+        RunResult::of(outcome, engine.cut_off(), &Known::default())
+    }
+
     /// The result of a run that has ended at this cause.
     pub fn of_cause(cause: Cause, known: &Known) -> Self {
         match known.find(&cause) {

@@ -83,8 +83,9 @@ pub(crate) fn symptoms(scenario: &Scenario, case: &sim::Case) -> Symptoms {
 pub fn check_first_leader(system: &SystemEntry, scenario: &Scenario) -> Result<(), Error> {
     let Some(file) = &scenario.file else { return Ok(()) };
     let about = |message: String| format!("{}: {message}", text::path(&file.path));
-    let checked =
-        scenarios::file::first_leader::check_first_leader(&system.scenario(scenario.clone()), system.description());
+    let checked = scenarios::file::first_leader::check_first_leader(&system.scenario(scenario.clone()), |machines| {
+        system.description().map_or(Ok(None), |cluster| cluster.first_leader(machines))
+    });
     if let Some(warning) = checked.map_err(|why| Error::usage(about(why)))? {
         terminal::tell(&format!("{} {}", terminal::styled(terminal::DOUBTFUL, "warning:"), about(warning)));
     }

@@ -6,7 +6,6 @@
 use toml::Value;
 
 use crate::Scenario;
-use crate::described::Description;
 use crate::rule::Rule;
 
 /// The node that a file expects to lead when its runs begin.
@@ -26,16 +25,16 @@ impl FirstLeader {
     }
 }
 
-/// Compares a scenario with the cluster to which it was fitted. Returns a warning if its file should state its first leader.
+/// Compares a scenario with the first leader of a cluster with so many machines. Returns a warning if its file should state its first leader.
 ///
 /// # Errors
 /// The stated node does not lead, or vopr cannot tell.
 pub fn check_first_leader(
     scenario: &Scenario,
-    cluster: Option<&'static dyn Description>,
+    leader_of: impl Fn(u8) -> Result<Option<u8>, String>,
 ) -> Result<Option<String>, String> {
     let machines = || scenario.random_case("", &[], 0).config.cluster.replicas;
-    let actual = || cluster.map_or(Ok(None), |cluster| cluster.first_leader(machines()));
+    let actual = || leader_of(machines());
     match scenario.first_leader {
         Some(FirstLeader::Node(stated)) => match actual()? {
             Some(node) if node == stated => Ok(None),

@@ -11,7 +11,7 @@ pub(super) struct Client {
     /// The world's client whose session this process is; `None` until the first one takes it.
     pub owner: Option<u16>,
     /// The ticket and the request whose reply it owes.
-    pub guaranteed: Option<(u64, Value)>,
+    pub owed: Option<(u64, Value)>,
     /// The lines so far of a reply that is not complete.
     unfinished: String,
 }
@@ -44,7 +44,7 @@ impl Client {
         };
         let is_reply = |kind: &&str| ["ok", "error"].contains(kind) || kind.ends_with("_ok");
         let Some(kind) = reply["type"].as_str().filter(is_reply) else { return Said::Log };
-        let Some((ticket, request)) = self.guaranteed.take() else {
+        let Some((ticket, request)) = self.owed.take() else {
             return Said::Mistake(format!("a client printed the reply `{text:.200}` without a request"));
         };
         let wanted = format!("{}_ok", request["type"].as_str().unwrap_or_default());
@@ -83,7 +83,7 @@ mod tests {
     use super::*;
 
     fn read(text: &str) -> Said {
-        let mut client = Client { guaranteed: Some((1, json!({"type": "read"}))), ..Client::default() };
+        let mut client = Client { owed: Some((1, json!({"type": "read"}))), ..Client::default() };
         text.split('\n').map(|line| client.read(line)).find(|said| *said != Said::Log).unwrap_or(Said::Log)
     }
 

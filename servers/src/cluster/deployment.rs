@@ -29,7 +29,6 @@ use super::node::{Event, Node};
 use super::operator::{Operator, OperatorStep};
 use super::ready::{Machines, Originals, Ready};
 use super::recovery::state::{Recovery, Shape};
-use super::replica::Servers;
 use super::services::Services;
 use super::setup::Setup;
 use super::shared::Shared;
@@ -179,8 +178,8 @@ impl Site {
         }
     }
 
-    pub(super) fn world(self: &Rc<Self>) -> World {
-        World::of_deployment::<Servers>(self.clone())
+    pub(super) fn world<S: sim::System>(self: &Rc<Self>) -> World {
+        World::of_deployment::<S>(self.clone())
     }
 
     pub(super) fn recovery(&self) -> RefMut<'_, Recovery> {

@@ -512,8 +512,7 @@ impl Node {
 
     /// Its processes, but for clients that have no request.
     pub(super) fn waiting(&self) -> Vec<Waiting> {
-        let busy =
-            self.processes.iter().filter(|(_, it)| !matches!(&it.job, Job::Client(it) if it.guaranteed.is_none()));
+        let busy = self.processes.iter().filter(|(_, it)| !matches!(&it.job, Job::Client(it) if it.owed.is_none()));
         self.machine.waiting(&busy.map(|(id, _)| *id).collect::<Vec<_>>())
     }
 
@@ -547,7 +546,7 @@ impl Node {
             return Ok(());
         }
         let is_usable = |it: &Client| it.owner == client || it.owner.is_none();
-        self.kill(|job| matches!(job, Job::Client(it) if is_usable(it) && it.guaranteed.is_some()));
+        self.kill(|job| matches!(job, Job::Client(it) if is_usable(it) && it.owed.is_some()));
         let own = self.find(|job| matches!(job, Job::Client(it) if it.owner == client));
         let id = if let Some(id) = own.or_else(|| self.find(|job| matches!(job, Job::Client(it) if is_usable(it)))) {
             id
@@ -557,7 +556,7 @@ impl Node {
         };
         self.machine.feed(id, &request.to_string());
         if let Some(Process { job: Job::Client(process), .. }) = self.processes.get_mut(&id) {
-            (process.owner, process.guaranteed) = (client, Some((ticket, request)));
+            (process.owner, process.owed) = (client, Some((ticket, request)));
         }
         Ok(())
     }
@@ -763,7 +762,7 @@ impl Node {
             }
             Job::Command(purpose) => Event::CommandEnded(purpose, ended),
             Job::Server(position) => Event::ServerEnded(position, ended),
-            Job::Client(client) => Event::ClientEnded(client.guaranteed.map(|(ticket, _)| ticket), ended),
+            Job::Client(client) => Event::ClientEnded(client.owed.map(|(ticket, _)| ticket), ended),
         });
         Ok(false)
     }

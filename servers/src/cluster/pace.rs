@@ -115,7 +115,7 @@ mod tests {
         // Each set-up notes its leader there.
         assert_eq!(std::mem::take(&mut cluster.used().first_leaders).len(), 1);
         let scenario = ScenarioType::Baseline.create_scenario().of_system::<Servers>().in_layout(cluster.layout());
-        site.world().run(&scenario.random_case(Servers::NAME, &[], 0), RunOptions::PLAIN);
+        site.world::<Servers>().run(&scenario.random_case(Servers::NAME, &[], 0), RunOptions::PLAIN);
         assert_eq!(site.run().machines, 2);
         assert!(cluster.used().first_leaders.is_empty());
     }

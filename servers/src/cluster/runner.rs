@@ -14,6 +14,7 @@ use sim::protocol::property::{Met, Properties};
 use sim::{Case, Outcome, RunOptions, Runner, Verdict, World};
 
 use super::deployment::Site;
+use super::replica::Servers;
 use super::{hang, trial};
 use crate::process::Pinned;
 
@@ -28,7 +29,7 @@ pub(super) struct ClusterRunner {
 impl ClusterRunner {
     pub(super) fn new(site: Site, refused: fn(&str)) -> Self {
         let site = Rc::new(site);
-        ClusterRunner { world: site.world(), site, properties: Vec::new(), refused }
+        ClusterRunner { world: site.world::<Servers>(), site, properties: Vec::new(), refused }
     }
 
     /// The command whose dry run the last run has stopped for.

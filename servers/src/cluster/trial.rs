@@ -65,7 +65,7 @@ pub(super) fn dry_run_command(cluster: &'static Cluster, name: &'static str) {
     let nodes = [0, 0].into_iter().chain(0..cluster.usual_nodes());
     site.trial_steps.extend(nodes.map(|id| step(own[0], id, Duty::Repetition)));
     let site = Rc::new(site);
-    site.world().run(&case, RunOptions::PLAIN);
+    site.world::<Servers>().run(&case, RunOptions::PLAIN);
     let operator = &site.run().operator;
     let is_done = operator.repetitions.is_empty() && operator.step().is_none() && !operator.has_given_up;
     cluster.dry_runs.repeatable().insert(name, is_done);
@@ -80,7 +80,7 @@ fn try_actions(cluster: &'static Cluster, actions: Vec<ActionKind>) -> Result<bo
     let mut site = Site::new(cluster);
     site.is_trial = true;
     let site = Rc::new(site);
-    let mut world = site.world();
+    let mut world = site.world::<Servers>();
     let Verdict::Violated(violation) = world.run(&case, RunOptions::PLAIN).verdict else {
         return world.trace().cut_off().filter(|it| it.kind.fails()).map_or(Ok(true), |it| Err(it.to_string()));
     };
@@ -145,7 +145,7 @@ pub(super) fn difference(cluster: &'static Cluster, case: &Case) -> Option<Strin
         let mut site = Site::new(cluster);
         site.calls = Some(RefCell::default());
         let site = Rc::new(site);
-        site.world().run(case, RunOptions::PLAIN);
+        site.world::<Servers>().run(case, RunOptions::PLAIN);
         site.calls.as_ref().map_or_default(RefCell::take)
     });
     let place = (0..one.len().max(other.len())).find(|place| one.get(*place) != other.get(*place))?;

@@ -8,7 +8,7 @@ use crate::invariants::process::message_authentication;
 use crate::protocol::observation::Status;
 use crate::world::World;
 use crate::world::core::Core;
-use crate::world::erased::Message;
+use crate::world::message::Message;
 
 impl World {
     /// Delivers a message that the replica may have to refuse, since its size is near the limit or beyond it, or its signature

@@ -28,38 +28,18 @@ use std::rc::Rc;
 
 use crate::plan::ActionKind;
 use crate::world::World;
-use crate::world::case::{Case, Outcome, RunOptions};
+use crate::world::case::{Branch, Case, Onward, Outcome, RunOptions};
 use crate::world::core::Core;
 use crate::world::deployment::Deployment;
-use crate::world::erased::{Durable, Replica};
 use crate::world::event::Event;
 use crate::world::inject::replays;
+use crate::world::system::erased::{Durable, Replica};
 use crate::world::twins::Twin;
 
 /// What a replica and the invariants keep of an entry besides its payload, roughly, in bytes.
 const ENTRY_BYTES: usize = 256;
 /// The snapshot for a [`Branch`] is taken at most this many events before it.
 const BEFORE_BRANCH: u64 = 16;
-
-/// The event at which a run branches off, and what changes after it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Branch {
-    /// The last event that both runs share; 0 for none.
-    pub after: u64,
-    /// What changes after it.
-    pub onward: Onward,
-}
-
-/// The changes after the branch.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Onward {
-    /// Actions of the plan that have not begun are left out. Those that have begun continue: a fault until it ends, a
-    /// lie until it was told as often as ordered.
-    Planless,
-    /// The same, with a new seed for all random decisions. Liars tell no further lies, since a lie has no effect before
-    /// it is told.
-    Reseeded(u64),
-}
 
 impl Core {
     /// Applies the changes of the branch from now on.

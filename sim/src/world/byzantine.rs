@@ -10,7 +10,7 @@ use crate::protocol::lie::LieClass;
 use crate::protocol::observation::{MessageKind, Observation, SkipReason, Who};
 use crate::protocol::profile::Feature;
 use crate::world::core::Core;
-use crate::world::erased::Message;
+use crate::world::message::Message;
 
 /// What derived lies have done to a message.
 #[derive(Default)]

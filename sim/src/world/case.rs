@@ -16,7 +16,6 @@ use crate::observers::mark::Mark;
 use crate::observers::service::Service;
 use crate::plan::{ACTIONS_MAX, Action};
 use crate::protocol::step::Step;
-use crate::world::branch::Branch;
 
 /// Everything that a run depends on.
 ///
@@ -49,6 +48,26 @@ pub struct Case {
     pub servers: ServerSettings,
     /// Whether a core has to serve before all replicas are healed.
     pub tests_failover: bool,
+}
+
+/// The event at which a run branches off, and what changes after it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Branch {
+    /// The last event that both runs share; 0 for none.
+    pub after: u64,
+    /// What changes after it.
+    pub onward: Onward,
+}
+
+/// The changes after the branch.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Onward {
+    /// Actions of the plan that have not begun are left out. Those that have begun continue: a fault until it ends, a
+    /// lie until it was told as often as ordered.
+    Planless,
+    /// The same, with a new seed for all random decisions. Liars tell no further lies, since a lie has no effect before
+    /// it is told.
+    Reseeded(u64),
 }
 
 /// How a case is run. No file stores this.

@@ -56,11 +56,12 @@ use crate::recovery::phase::RunPhase;
 use crate::world::applicable;
 use crate::world::case::{Case, RunOptions};
 use crate::world::deployment::Deployment;
-use crate::world::erased::{Message, SystemTable};
 use crate::world::event::{Event, Midway, Split, TWIN};
+use crate::world::message::Message;
 use crate::world::recovery_state::Recovery;
 use crate::world::round_state::Rounds;
 use crate::world::system::BugSet;
+use crate::world::system::erased::SystemTable;
 
 /// A time after the end of every run.
 const NEVER: Time = Time::MAX;

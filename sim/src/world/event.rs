@@ -11,7 +11,7 @@ use crate::base::time::Time;
 use crate::config::workload::{Reply, Request};
 use crate::devices::device::Sync;
 use crate::protocol::observation::Observation;
-use crate::world::erased::Message;
+use crate::world::message::Message;
 
 /// An event in the queue.
 #[derive(Clone, Debug)]

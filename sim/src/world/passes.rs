@@ -14,7 +14,7 @@ use crate::config::workload::{Answer, Code, Operation, OperationKind, Reply, Req
 use crate::plan::codec::each_kind;
 use crate::plan::{Action, ActionKind, Target, When};
 use crate::protocol::observation::{EntryHash, Fault, Status};
-use crate::world::branch::Onward;
+use crate::world::case::Onward;
 use crate::world::system::Bug;
 
 /// A replica that needs no others: it executes each request at once and keeps all results.

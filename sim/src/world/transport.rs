@@ -15,8 +15,8 @@ use crate::observers::notes::PacketLabel;
 use crate::protocol::lie::{Field, How, LieClass};
 use crate::protocol::observation::{DropReason, MessageKind, Observation, Who};
 use crate::world::core::{Core, Mishap};
-use crate::world::erased::Message;
 use crate::world::event::Event;
+use crate::world::message::Message;
 
 impl Core {
     /// A replica sends a message. A message to a replica that does not exist is dropped and not observed.

@@ -16,8 +16,8 @@ use crate::protocol::lie::LieClass;
 use crate::protocol::profile::Feature;
 use crate::world::World;
 use crate::world::core::{Core, Node};
-use crate::world::erased::Replica;
 use crate::world::event::{Event, Split};
+use crate::world::system::erased::Replica;
 
 /// The second instance of a liar, while it does not run.
 pub(crate) struct Twin {

@@ -324,7 +324,7 @@ edition = "2024"
 
 [dependencies]
 {dependencies}# vopr's own version. `cargo add` would choose the newest, and so make Cargo build vopr again.
-serde_json = "1.0.154"
+serde_json = "1.0.158"
 {vopr}
 [features]
 {FEATURES}

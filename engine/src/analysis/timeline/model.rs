@@ -361,6 +361,7 @@ pub struct Finding {
     /// The observed state.
     pub seen: String,
     /// Whether the invariant is owed. If not, the violation is not a failure.
+    #[serde(rename = "owed")]
     pub guaranteed: bool,
 }
 

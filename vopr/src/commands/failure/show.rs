@@ -83,7 +83,7 @@ fn run_here(common: &Common, arguments: &Arguments, kmb: &Failure, stored: Clock
                 engine.run(&case, RunOptions::PLAIN)
             };
             is_vacuous = matches!(outcome.verdict, sim::Verdict::Vacuous(_));
-            has_held = RunResult::of(&outcome, engine.cut_off(), &Known::default()) == RunResult::Held;
+            has_held = RunResult::of_last_run(&engine, &outcome) == RunResult::Held;
             Some(engine)
         }
         // A file about a system that is not built in can be shown nevertheless.

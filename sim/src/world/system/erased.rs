@@ -1,7 +1,6 @@
 //! A system without its type. Only this file and the methods of [`Env`] are compiled for each system; the world is compiled once.
 
 use std::any::Any;
-use std::fmt;
 use std::ops::Range;
 use std::rc::Rc;
 
@@ -21,6 +20,7 @@ use crate::protocol::observation::{Fault, MessageKind};
 use crate::protocol::profile::Profile;
 use crate::world::core::Core;
 use crate::world::deployment::Visit;
+use crate::world::message::{Content, Message};
 use crate::world::system::{AdminCommand, Bug, BugSet, ClusterSpec, Env, System};
 
 /// A [`System::Durable`].
@@ -106,20 +106,6 @@ const fn derived_lies<S: System>() -> DerivedLies<Message> {
     })
 }
 
-/// A [`System::Message`]. Its copies share the content until one of them is delivered.
-#[derive(Clone)]
-pub(crate) struct Message(Rc<dyn Content>);
-
-/// The functions of [`System`] that take a message.
-pub(crate) trait Content: Any {
-    fn kind(&self) -> MessageKind;
-    fn size(&self) -> u64;
-    fn describe(&self) -> Option<String>;
-    fn encode(&self, into: &mut Vec<u8>);
-    fn tamper(&self, lie: Lie, liar: &mut Liar) -> Option<(Message, LieClass)>;
-    fn agree(&self, said: &Message, liar: &Liar) -> Option<Message>;
-}
-
 struct ContentOf<S: System>(S::Message);
 
 impl Message {
@@ -136,20 +122,6 @@ impl Message {
         let content: Rc<dyn Any> = self.0;
         let content = content.downcast::<ContentOf<S>>().expect(ONE_SYSTEM);
         Rc::try_unwrap(content).map_or_else(|shared| shared.0.clone(), |own| own.0)
-    }
-}
-
-impl std::ops::Deref for Message {
-    type Target = dyn Content;
-
-    fn deref(&self) -> &dyn Content {
-        &*self.0
-    }
-}
-
-impl fmt::Debug for Message {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.kind().fmt(f)
     }
 }
 

@@ -1,5 +1,7 @@
 //! The trait that a system under test implements, and `Env`, the replica's interface to everything else.
 
+pub(crate) mod erased;
+
 use std::marker::PhantomData;
 use std::ops::Range;
 
@@ -24,8 +26,8 @@ use crate::protocol::options::Options;
 use crate::protocol::profile::{Feature, Profile};
 use crate::world::case::Case;
 use crate::world::core::Core;
-use crate::world::erased::Message;
 use crate::world::event::Said;
+use crate::world::message::Message;
 
 /// A planted bug. It is a runtime switch, off by default.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
