@@ -9,7 +9,7 @@ use sim::{Action, ActionKind, Case, Mark, MessageKind, ReplicaId, ReplicaSet, Tr
 
 use crate::neutral::{self, ADMINISTRATION, IDLE, KILL, MIXED, PAUSE, POWER_LOSS};
 use crate::script::at;
-use crate::{FileError, Scenario, Setup};
+use crate::{Scenario, Setup};
 
 /// A plan counts few events before an action. A deployment has many more packets and requests than, say, elections.
 const EVENTS_PER_COUNT: u8 = 9;
@@ -121,12 +121,6 @@ fn needed_for(mark: Mark) -> Option<Fault> {
 }
 
 impl Scenario {
-    /// Reads a scenario file for a deployment, which has said how many nodes there are and needs no quorums.
-    pub fn from_toml_for(text: &str, layout: &Layout) -> Result<Scenario, FileError> {
-        // The size decides what a seed draws, so a file that fits its own cluster keeps that.
-        Scenario::from_toml(text).or_else(|_| Scenario::read_for(text, Some(layout.nodes.unwrap_or(1))))
-    }
-
     /// The scenario as it is for this deployment. Call [`Scenario::of_system`] first.
     #[must_use]
     pub fn in_layout(mut self, layout: &'static Layout) -> Scenario {

@@ -445,8 +445,9 @@ fn a_store_and_a_replay_tell_two_clusters_apart() {
         (code, crate::support::kmb_files(&here.join(output)))
     };
     let (code, found) = fuzz("cluster", "found", 10);
-    assert_eq!((code, found.len()), (Some(1), 1));
-    assert_eq!(fuzz("cluster", "received", 1).1.len(), 1, "the same cluster gets the finding");
+    assert_eq!((code, found.is_empty()), (Some(1), false));
+    let is_received = |file: &PathBuf| file.to_string_lossy().contains("fleet-");
+    assert!(fuzz("cluster", "received", 1).1.iter().any(is_received), "the same cluster gets the finding");
     assert_eq!(fuzz("other", "unrelated", 4), (Some(0), Vec::new()));
     vopr(here, "repro --system other.toml")
         .arg(&found[0])

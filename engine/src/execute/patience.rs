@@ -1,11 +1,8 @@
 //! The run that tells a slow system from a stalled one.
 
 use sim::invariants::{availability, diagnosis, liveness};
-use sim::{Action, ActionKind, Case, Feature, RunOptions, Verdict, Violation, When};
+use sim::{Action, ActionKind, Case, Feature, Violation, When};
 
-use crate::execute::executor::{Executor, Job};
-use crate::stored::kmb::Origin;
-use crate::stored::known::Known;
 use crate::stored::stalls::is_unmarked_stall;
 use crate::systems::Engine;
 

@@ -134,6 +134,12 @@ impl Scenario {
         Scenario::read_for(text, None)
     }
 
+    /// Reads a scenario file for a deployment, which has said how many nodes there are and needs no quorums.
+    pub fn from_toml_for(text: &str, layout: &crate::Layout) -> Result<Scenario, FileError> {
+        // The size decides what a seed draws, so a file that fits its own cluster keeps that.
+        Scenario::from_toml(text).or_else(|_| Scenario::read_for(text, Some(layout.nodes.unwrap_or(1))))
+    }
+
     /// With `nodes`, the cluster has at least so many, and majority quorums.
     pub(crate) fn read_for(text: &str, nodes: Option<u8>) -> Result<Scenario, FileError> {
         let wrong = |at: usize, message: String| FileError { line: line_of(text, at), message };

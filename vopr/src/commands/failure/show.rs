@@ -20,7 +20,6 @@ use engine::execute::result::RunResult;
 use engine::stored::description;
 use engine::stored::description::actions_on;
 use engine::stored::kmb::{Failure, Origin};
-use engine::stored::known::Known;
 use engine::systems::{Engine, SystemEntry};
 
 /// The arguments of `vopr show`.

@@ -29,6 +29,7 @@ enum Sort {
 }
 
 /// The fields that a lie can change in this message. A new field of a message does not compile before it is here.
+#[allow(clippy::unneeded_wildcard_pattern, reason = "the patterns name each field, so that a new name is noticed")]
 fn fields(body: &Body) -> Vec<(Field, Sort)> {
     use Sort::{Bytes, Command, Hash, Log, Number, Proofs, Proven, Signed};
     let in_entry = |entry: &Entry| {
@@ -88,20 +89,8 @@ fn fields(body: &Body) -> Vec<(Field, Sort)> {
         }
         Body::StartView(body) => {
             // The proof is the same as in a DoViewChange.
-            #[allow(clippy::unneeded_wildcard_pattern, reason = "a renamed field has to be noticed here")]
-            let StartView {
-                view: _,
-                op: _,
-                commit: _,
-                log: _,
-                start_op: _,
-                number: _,
-                reasons: _,
-                padding: _,
-                base: _,
-                proof: _,
-                ..
-            } = **body;
+            let StartView { view: _, op: _, commit: _, log: _, start_op: _, number: _, .. } = **body;
+            let StartView { reasons: _, padding: _, base: _, proof: _, .. } = **body;
             let numbers = [Field::View, Field::Op, Field::TailLength, Field::RangeStart, Field::RangeEnd, Field::Nonce];
             let proofs = [(Field::Commit, Proven), (Field::Reasons, Proofs)];
             in_log().chain(numbers.map(|field| (field, Number))).chain(proofs).collect()
