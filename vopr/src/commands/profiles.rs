@@ -4,7 +4,7 @@
 use std::fmt::Write;
 
 /// Packages that take long to optimize, and in which a campaign spends no time; in the engine, about 2 % of it.
-const NOT_OPTIMIZED: [&str; 29] = [
+const NOT_OPTIMIZED: [&str; 31] = [
     "addr2line",
     "anstream",
     "bincode",
@@ -16,6 +16,8 @@ const NOT_OPTIMIZED: [&str; 29] = [
     "console",
     "gimli",
     "indicatif",
+    "jiff",
+    "jiff-core",
     "nix",
     "object",
     "quick-junit",
