@@ -38,7 +38,7 @@ fn a_printed_command_starts_this_program() {
 fn a_stale_read_is_explained_by_a_few_operations() {
     for (program, read, writes) in [
         ("black_box_program", "sends `read k", ["sends `write k", "sends `cas k"]),
-        ("older_workload", "sends `read key ", ["sends `save key "; 2]),
+        ("numbers_workload", "sends `read key ", ["sends `save key "; 2]),
     ] {
         let (here, program) = (directory(), example(program));
         let run =
@@ -54,8 +54,8 @@ fn a_stale_read_is_explained_by_a_few_operations() {
 }
 
 #[test]
-fn a_system_with_the_older_workload_trait_passes() {
+fn a_system_with_the_workload_of_numbers_passes() {
     let run = "run --scenario all --iterations 5 --seed 1";
-    let text = stdout(&mut command(&example("older_workload"), directory().path(), run), 0);
+    let text = stdout(&mut command(&example("numbers_workload"), directory().path(), run), 0);
     assert!(text.lines().filter(|line| line.trim_end().ends_with("passed")).count() > 15, "{text}");
 }

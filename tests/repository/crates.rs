@@ -53,6 +53,7 @@ pub const DEPENDENCIES: &[(&str, &[&str])] = &[
     ("vopr-malachite", &["vopr-api"]),
     ("systems-tests", &[]),
     ("shared-features", &[]),
+    ("manual-examples", &[]),
     ("vopr-scenarios", &["vopr-sim"]),
     ("vopr-engine", &["vopr-hermetic", "vopr-scenarios", "vopr-servers", "vopr-sim", "vopr-vsr"]),
     (

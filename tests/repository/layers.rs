@@ -30,7 +30,8 @@ fn crates_depend_only_on_allowed_crates() {
         let manifest = Path::new(package["manifest_path"].as_str().expect("a path"));
         let folder = manifest.parent().and_then(|folder| folder.strip_prefix(root()).ok()).expect("in the repository");
         assert!(
-            ["systems-tests", "shared-features"].contains(&name) || CRATES.iter().any(|it| folder == Path::new(it)),
+            ["systems-tests", "shared-features", "manual-examples"].contains(&name)
+                || CRATES.iter().any(|it| folder == Path::new(it)),
             "{name} is not in CRATES"
         );
         let (_, allowed) = DEPENDENCIES.iter().find(|(known, _)| *known == name).expect("the crate is in the list");

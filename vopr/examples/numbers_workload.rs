@@ -1,4 +1,4 @@
-//! The black box that `vopr new` wrote in version 0.3.0, whose workload is the older trait `vopr::Workload`.
+//! A black box whose operations are numbers, by the trait `vopr::Workload`.
 //!
 //! Replica 0 leads. It appends each request to its log, copies the log to the followers, and executes what a majority holds.
 

@@ -1,0 +1,108 @@
+mod my_store {
+    pub async fn serve<T>(_: impl Sized, _: impl Sized) -> T { unreachable!() }
+    pub struct Client;
+    impl Client {
+        pub fn new(_: [&str; 3]) -> Self { Client }
+        pub async fn put(&self, _: &str, _: &str) -> Result<(), ()> { Ok(()) }
+    }
+}
+
+mod readme {
+    use crate::my_store;
+    //@ README 1
+}
+
+mod rust_test {
+    use std::time::Duration;
+    mod my_store {
+        pub use crate::my_store::Client;
+        pub async fn serve(_: impl Sized, _: impl Sized, _: impl Sized) -> anyhow::Result<()> { Ok(()) }
+    }
+    //@ rust-tests 1
+
+    fn read(_: &str) {}
+    fn get(_: &str, _: &str) -> String { String::new() }
+    fn put(_: &str, _: &str, _: &str) {}
+    fn further_tests() {
+        use vopr_test::Fault;
+        //@ rust-tests 2
+        //@ rust-tests 4
+    }
+    mod steps {
+        use vopr_test::Host;
+        //@ rust-tests 3
+    }
+}
+
+fn steps() -> anyhow::Result<()> {
+    use std::{env, fs};
+    use arbitrary::{Arbitrary, Unstructured};
+    type Change = u8;
+    //@ steps 1
+    Ok(())
+}
+
+mod library {
+    //@ test-your-system 9
+}
+
+mod invariant {
+    //@ properties 3
+}
+
+mod replica {
+    use vopr::history::Clients;
+    use vopr::workloads::Register;
+    use vopr::*;
+    use crate::invariant::{LOCKED, OneHolder};
+
+    #[derive(Default)]
+    pub struct Replica { leads: bool, held: Vec<u64>, stale_reads: bool, log: Vec<Request>, hashes: Vec<EntryHash>, executed: usize }
+
+    mod liars {
+        use vopr::{Feature, Profile};
+        //@ lies 2
+    }
+
+    impl System for Replica {
+        type Message = (usize, Vec<Request>);
+        type Durable = Vec<Request>;
+        const NAME: &'static str = "manual";
+        const VERSION: &'static str = "1";
+        //@ test-your-system 2
+        //@ lies 1
+        //@ properties 4
+        //@ without-a-log 1
+
+        fn boot(env: &mut Env<'_, Self>, id: ReplicaId, spec: &ClusterSpec, log: Vec<Request>) -> Self {
+            let held = Vec::new();
+            //@ test-your-system 3
+        }
+        fn crash(self) -> Vec<Request> { self.log }
+        fn deliver(&mut self, env: &mut Env<'_, Self>, _: ReplicaId, (start, entries): Self::Message) {
+            //@ test-your-system 4
+            //@ test-your-system 8
+        }
+        fn request(&mut self, env: &mut Env<'_, Self>, request: Request) {
+            //@ test-your-system 5
+        }
+    }
+
+    impl Replica {
+        //@ test-your-system 1
+        //@ test-your-system 7
+
+        fn execute(&mut self, env: &mut Env<'_, Self>, request: &Request, [replica, token]: [u64; 2]) {
+            //@ test-your-system 6
+            //@ properties 5
+        }
+        fn first_neglected_duty(&self) -> Option<&str> { None }
+        fn properties(&self, commit: u64, last: u64, missing: &[u64], queue: &[u64]) {
+            //@ properties 1
+            //@ properties 2
+        }
+    }
+
+    type MyReplica = Replica;
+    //@ other-fuzzers 1
+}
