@@ -46,7 +46,7 @@ pub(super) fn name(case: Case) -> String {
     Failure::new(case, "", Origin::Run { seed: 0, scenario: String::new() }, None).name()
 }
 
-/// If this fails, a script, a palette or a cluster has changed: see `scenarios/src/earlier/mod.rs`.
+/// If this fails, a script, a palette or a cluster has changed: see `scenarios/src/migrate/mod.rs`.
 #[test]
 fn inputs_of_the_last_release_mean_today_what_they_meant() {
     let target = combined();

@@ -122,6 +122,7 @@ enum Command {
 
 impl Command {
     /// Whether it draws on the terminal itself. No system runs in its process.
+    #[cfg_attr(not(feature = "tui"), allow(clippy::unused_self, reason = "only `tui` draws"))]
     fn draws(&self) -> bool {
         #[cfg(feature = "tui")]
         return matches!(self, Command::Tui(_));

@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::base::files::{append_to, json_lines};
 use crate::base::text;
-use crate::campaigns::counts::{self, Counts};
+use crate::campaigns::counts::Counts;
 use crate::campaigns::finding::{Finding, WithStep};
 use crate::campaigns::reached::Reached;
 use crate::campaigns::unchecked::{CutOffRuns, Unchecked};
@@ -159,7 +159,7 @@ pub struct Progress {
     #[serde(default)]
     pub deaths: u64,
     /// How often each invariant was checked.
-    #[serde(deserialize_with = "counts::of_invariants")]
+    #[serde(deserialize_with = "crate::migrate::logs::of_invariants")]
     pub checks: Counts,
     /// How many runs reached each property of the system; older logs do not say.
     #[serde(default, skip_serializing_if = "Counts::is_empty")]

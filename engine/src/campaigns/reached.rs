@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use sim::observers::coverage::{MAP_SIZE, REGIONS, Region, WAYPOINT_SLOTS, WAYPOINTS, slot_of_waypoint};
 use sim::protocol::property::least;
 
-use crate::campaigns::counts::{self, Counts};
+use crate::campaigns::counts::Counts;
 
 /// Runs that reached a slot are counted up to this many: the estimates need no more than once and twice.
 pub const HITS_MAX: u8 = 3;
@@ -27,7 +27,7 @@ pub struct Reached {
     /// Those that two runs reached.
     pub twice: usize,
     /// The slots of each region of the map.
-    #[serde(deserialize_with = "counts::of_regions")]
+    #[serde(deserialize_with = "crate::migrate::logs::of_regions")]
     pub regions: Counts,
     /// The highest value of each waypoint; above 15, the lowest one of the same step. Older logs do not say.
     #[serde(default)]

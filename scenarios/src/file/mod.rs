@@ -19,7 +19,7 @@ use toml::{Spanned, Value};
 
 use crate::palette::Palette;
 use crate::rule::{Rule, time};
-use crate::{Own, Scenario, ScenarioFile, earlier, neutral};
+use crate::{Own, Scenario, ScenarioFile, migrate, neutral};
 
 pub mod first_leader;
 mod goal;
@@ -159,7 +159,7 @@ impl Scenario {
             }
         };
         let palette = Palette::with_lies(Vec::leak(file.palette.faults), Vec::leak(file.palette.lies));
-        let earlier = script.as_ref().and_then(|script| earlier::exported(script.kind?, &config, &file.marks, palette));
+        let earlier = script.as_ref().and_then(|script| migrate::exported(script.kind?, &config, &file.marks, palette));
         // That release had no rules of feasibility, and ran all of its scenarios.
         let checked = if earlier.is_some() { Ok(()) } else { config.check() };
         checked.map_err(|message| {

@@ -12,7 +12,6 @@ use crate::palette::Palette;
 use crate::{Own, Scenario, ScenarioType};
 
 mod bedf03e;
-mod frozen;
 
 /// A release. An input does not say which one wrote it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
