@@ -52,6 +52,7 @@ fn eventful(cluster: &'static dyn Description, number: u16) -> Case {
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn the_runs_of_a_search_equal_those_without_breakpoints() {
     let ((_here, cluster), (news, entered)) = (cluster(), channel());
     let (mut searching, mut plain) = (cluster.world_of_search(news), cluster.world(Inspection::default()));

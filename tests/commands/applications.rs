@@ -97,6 +97,7 @@ fn no_command_tells_of_servers_in_the_words_of_consensus() {
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn a_program_that_checks_itself_needs_no_client() {
     let program = |sync: &str| {
         let check = "test -s state && echo vopr always 1 the state is whole || echo vopr always 0 the state is whole";
@@ -207,6 +208,7 @@ fn the_former_name_of_an_exit_still_matches() {
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn the_story_of_a_retry_has_both_requests_and_the_fix_passes() {
     let folder = directory();
     vopr(folder.path(), "new shop --kind service").assert().success();

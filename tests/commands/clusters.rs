@@ -90,6 +90,7 @@ fn roles_serve_after_their_set_up_and_a_step_that_is_missing_is_an_error_with_a_
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn administrative_operations_are_mixed_with_faults() {
     let (here, search) = (directory(), "--scenario administration --iterations 2");
     let compacts = format!("{ROLES}[admin]\ncompact = 'RUN tell {{store.address}} compact'");
@@ -130,6 +131,7 @@ fn a_scenario_about_a_fault_that_the_cluster_does_not_survive_is_not_applicable(
 
 /// `scripts/servers` has all ten workloads.
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn workloads_of_maelstrom_pass_and_their_planted_bugs_are_found() {
     let here = directory();
     for (workload, invariant) in [("broadcast", "set: "), ("unique-ids", "unique_ids: "), ("kafka", "log: ")] {

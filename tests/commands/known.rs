@@ -94,6 +94,7 @@ fn adding_keeps_the_file_and_refuses_what_shows_no_cause() {
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn the_same_rule_at_another_step_is_another_violation_everywhere() {
     let here = directory();
     let run = "run --scenario swizzle_clogging --scenario crash_during_commit --bug view-change-stale-log --iterations 30 --seed 1 \

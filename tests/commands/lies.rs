@@ -17,6 +17,7 @@ fn write_scenario(folder: &Path, lie: &str) {
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn derived_lies_alone_find_the_historic_bugs_and_explain_names_the_field() {
     for (bug, field) in [
         ("dvc-tail-length-mismatch", "DoViewChange"),

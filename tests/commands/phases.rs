@@ -8,6 +8,7 @@ const WEDGED: &str = "recovery = '4s'\nnode = '[ -e count ] && exec sleep 9999; 
 const COMPLETE: &str = r#"echo '{"antithesis_setup": {"status": "complete"}}' >>"#;
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn no_fault_comes_before_the_end_of_the_set_up() {
     let test = |report: &str| format!("test = '''RUN impatient 20 && {report} && RUN ask 4'''");
     shows(&format!("{KEEPS}\n{}", test("true")), KILLS, 1, "TimeoutError");
@@ -29,6 +30,7 @@ fn a_test_starts_when_a_server_has_ended_the_set_up() {
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn faults_wait_for_late_traffic() {
     for keys in [
         "test = 'sleep 30; RUN ask 4'",
@@ -86,6 +88,7 @@ time.sleep(9999)'''"
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn a_driver_goes_on_until_it_works_again() {
     for (driver, words) in [
         ("driver = 'RUN ask 2 && echo vopr always 1 it counts'", "no check held after the faults"),

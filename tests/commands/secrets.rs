@@ -437,7 +437,7 @@ fn a_store_and_a_replay_tell_two_clusters_apart() {
     let here = directory();
     let here = here.path();
     let runs = "while :; do echo vopr always 1 it runs; sleep 0.2; done";
-    write(&here.join("cluster.toml"), 0o644, &format!("node = '''{ONCE}; once stale; {runs}'''"));
+    write(&here.join("cluster.toml"), 0o644, &format!("disk_errors = false\nnode = '''{ONCE}; once stale; {runs}'''"));
     write(&here.join("other.toml"), 0o644, &format!("disk_errors = false\nnode = '{runs}'"));
     let fuzz = |name: &str, output: &str, runs: u8| {
         let line = format!("fuzz --system {name}.toml --runs {runs} --seed 1 --jobs 1 --no-minimize --share store");

@@ -39,6 +39,7 @@ actions = [
 ]";
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn a_planted_bug_is_found_minimized_and_replayed_and_the_correct_node_passes_the_same_case() {
     let here = directory();
     cluster(here.path(), "planted.toml", &[NODE, "--impatient"]);
@@ -161,6 +162,7 @@ fn an_invalid_reply_is_explained_with_the_call_that_a_crash_has_interrupted() {
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn a_node_that_misbehaves_after_a_crash_is_never_a_pass_and_fixes_nothing() {
     let here = directory();
     fs::write(here.path().join("node.py"), AFTER_A_CRASH).expect("a file");
@@ -278,6 +280,7 @@ fn the_scenarios_about_damage_apply_to_a_cluster_with_checksums() {
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn a_crash_after_a_rename_shows_that_the_directory_was_not_synced() {
     // The reply leaves before the crash.
     let crash =
@@ -412,6 +415,7 @@ fn election(role: &str, settings: &str, code: i32) -> String {
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn observations_in_the_log_of_a_node_are_judged() {
     let patterns = "[observations]\nleads = 'elected (term {term})'\ncommits = 'entry {index} is {entry}'";
     assert!(election("correct", patterns, 0).contains("no_panic, one_leader, one_log"));
@@ -424,6 +428,7 @@ fn observations_in_the_log_of_a_node_are_judged() {
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn a_run_begins_when_a_cluster_that_forms_slowly_is_ready() {
     election("slow", "", 0);
     assert!(election("slow", "startup = '9s'", 2).contains("within 9 s"));

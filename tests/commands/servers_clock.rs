@@ -28,6 +28,7 @@ fn passed(here: &Path, scenario: &str) -> PathBuf {
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn the_name_and_the_description_of_an_export_change_no_fault_and_no_time() {
     let here = directory();
     let here = here.path();

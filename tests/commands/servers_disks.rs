@@ -56,6 +56,7 @@ fn each_fault_shows_its_mistake() {
 
 /// A failed open loses nothing at the first start, and the next write hides a failed rename.
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn a_short_search_finds_ignored_errors_that_need_a_restart() {
     for (ignored, runs, code) in [("open", 60, 1), ("rename", 160, 1), ("nothing", 60, 0)] {
         let here = with_node(include_str!("servers_set.c"));

@@ -61,6 +61,7 @@ fn a_failed_call_and_a_clean_shutdown_show_their_mistakes() {
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn a_campaign_finds_a_mistake_of_the_shutdown_unless_nodes_promise_no_restart() {
     for (promise, code) in [("crashes = true", 1), ("crashes = false", 0)] {
         let here = directory();
@@ -139,6 +140,7 @@ _thread.start_new_thread(beat, ())
 for number in range(999): time.sleep(0.01), port.sendto(b'tick %d' % number, ('10.0.0.2', 7))";
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn one_message_is_lost_or_late_and_one_thread_is_held_while_the_other_goes_on() {
     let lines = |what: &str| {
         let here = directory();

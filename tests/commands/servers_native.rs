@@ -77,6 +77,7 @@ fn each_fault_that_the_script_lacks_is_named_and_nothing_runs() {
 
 /// A stand-in for Python leaves the results.
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn only_the_same_failure_counts_and_only_if_no_control_has_it() {
     let (folder, locked) = (directory(), "FATAL: the journal is locked");
     let here = folder.path();

@@ -99,6 +99,7 @@ for line in sys.stdin:
 );
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn the_commands_about_a_failure_of_servers_adapt_to_servers() {
     let here = directory();
     write(here.path(), FORGETTER, "nodes = 1\nmaelstrom = true\nworkload = 'set'\ncrashes = true\nnode = 'RUN'");
@@ -154,6 +155,7 @@ while True:
     print(json.dumps({'dest': message['src'], 'body': reply}), flush=True)";
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn a_crash_of_an_idle_node_shows_a_cleanup_that_is_not_atomic() {
     for (how, code) in [("in-place", 1), ("by-rename", 0)] {
         let here = directory();
@@ -194,6 +196,7 @@ for line in sys.stdin:
 );
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn power_failures_of_a_minority_spare_what_all_nodes_have_and_not_what_one_has() {
     for (power_loss, hosts, code) in
         [("'minority'", "{addresses}", 0), ("true", "{addresses}", 1), ("'minority'", "n0", 1)]

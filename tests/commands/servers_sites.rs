@@ -53,6 +53,7 @@ fn a_fault_comes_exactly_at_its_site_and_a_misspelt_site_is_no_pass() {
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn a_campaign_finds_a_window_of_one_call() {
     let here = directory();
     write(here.path(), COMPACTOR, &cluster("early"));
@@ -109,6 +110,7 @@ fn a_campaign_says_what_it_has_tried_and_the_next_one_goes_on_until_the_server_c
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn the_benchmark_counts_canaries_and_no_search_sees_them() {
     let here = directory();
     let registers = "import os\nos.write(2, b'vopr reachable 1 canary at_the_start\\n')\n";
@@ -165,6 +167,7 @@ fn a_trigger_can_name_the_line_before_its_step() {
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn a_campaign_tries_more_pairs_than_it_makes_runs_and_finds_a_bug_of_a_recovery() {
     let here = directory();
     let fuzz = "fuzz --system cluster.toml --scenario kill --seed 1 --stop-on-first --no-minimize --runs 30";
@@ -227,6 +230,7 @@ for line in sys.stdin:
     print(json.dumps({'dest': message['src'], 'body': {'type': body['type'] + '_ok', 'value': elements, 'in_reply_to': body['msg_id']}}), flush=True)");
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn the_first_probes_find_writes_behind_a_torn_record() {
     let here = directory();
     let fuzz = "fuzz --system cluster.toml --runs 40 --seed 2 --jobs 1 --stop-on-first --no-minimize --output-dir";

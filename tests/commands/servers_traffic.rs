@@ -49,6 +49,7 @@ fn failure(here: &Path) -> String {
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn a_campaign_finds_a_race_between_two_system_calls_and_it_replays() {
     for (mistake, code) in [("racy", 1), ("", 0)] {
         let here = directory();
@@ -90,6 +91,7 @@ for line in sys.stdin:
 const ONE_SET: &str = "nodes = 1\nmaelstrom = true\nworkload = 'set'\ncalm = '100ms'";
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn a_campaign_reaches_the_thousandth_element_unless_a_key_bounds_its_loads() {
     for (size, key, code) in [(1000, "", 1), (0, "", 0), (1000, "requests_max = 500", 0)] {
         let here = directory();

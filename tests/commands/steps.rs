@@ -54,6 +54,7 @@ for step in steps:
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn notes_outlast_a_power_failure_and_show_a_missing_sync() {
     let program = |sync: &str| {
         format!(
@@ -133,6 +134,7 @@ fn notes_can_only_grow() {
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn what_steps_reach_steers_the_search() {
     // One in 2^24 random steps opens the lock, and a run has some hundred.
     let program = "for step in steps:

@@ -24,6 +24,7 @@ fn shows(node: &str, commands: &[(&str, &str)], runs: &str, code: i32, words: &s
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn faults_meet_the_drivers_and_neither_the_first_nor_the_last_command() {
     for driver in ["parallel_driver_a", "serial_driver_a", "singleton_driver_a", "anytime_a"] {
         let commands = [
@@ -45,6 +46,7 @@ fn only_parallel_drivers_overlap_and_finally_follows_no_kill() {
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn a_cluster_that_does_not_recover_fails_the_last_command() {
     let wedged = "[ -e count ] && exec sleep 9999; exec RUN serve keeps";
     let driver = ("serial_driver_a", "$H impatient 20 || sleep 1");

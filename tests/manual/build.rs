@@ -24,7 +24,7 @@ fn main() -> std::io::Result<()> {
     }
     println!("cargo::rerun-if-changed=surroundings.rs");
     let mut code = String::new();
-    for line in fs::read_to_string("surroundings.rs")?.lines().map(str::trim) {
+    for line in fs::read_to_string("surroundings.rs")?.lines().skip(1).map(str::trim) {
         let piece = line.starts_with("//@").then(|| pieces.remove(line).unwrap_or_else(|| panic!("no `{line}`")));
         code.extend([piece.as_deref().unwrap_or(line), "\n"]);
     }

@@ -1,3 +1,5 @@
+//! What the pages of the manual leave out around their code. `build.rs` fills it in.
+
 mod my_store {
     pub async fn serve<T>(_: impl Sized, _: impl Sized) -> T { unreachable!() }
     pub struct Client;

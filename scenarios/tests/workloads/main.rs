@@ -65,6 +65,7 @@ fn catches(trial: &str, invariant: &str, modes: &[Mode]) {
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn registers() {
     passes("register", Mode::Exact);
     catches("register", "linearizability", &[Mode::StaleReads, Mode::Forgets, Mode::Twice, Mode::Denies]);
@@ -89,6 +90,7 @@ fn counters() {
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn logs() {
     passes("log", Mode::StaleReads);
     catches("log", "log", &[Mode::Alone, Mode::Forgets, Mode::Twice, Mode::Denies]);
@@ -97,6 +99,7 @@ fn logs() {
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn transactions_on_lists() {
     passes("list-append strict-serializable", Mode::Exact);
     catches("list-append strict-serializable", "isolation", &[Mode::StaleReads]);
@@ -109,6 +112,7 @@ fn transactions_on_lists() {
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn transactions_on_registers() {
     passes("rw-register strict-serializable", Mode::Exact);
     catches("rw-register strict-serializable", "isolation", &[Mode::StaleReads, Mode::Forgets]);

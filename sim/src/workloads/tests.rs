@@ -202,6 +202,7 @@ fn has_a_snapshot(order: &[(&One<transactions::State>, transactions::State)]) ->
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn sessions_and_snapshots_agree_with_trying_every_order() {
     use transactions::State;
     for make in [Transactions::list_append, Transactions::rw_register] {
@@ -226,6 +227,7 @@ fn reads_commits(order: &[(&One<transactions::State>, transactions::State)]) -> 
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn weaker_isolation_levels_agree_with_trying_every_order() {
     use transactions::State;
     type Fits = fn(&[(&One<State>, State)]) -> bool;

@@ -98,6 +98,7 @@ fn the_story_of_an_outage_has_the_logs_of_the_core() {
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn a_node_stays_away_as_its_last_fault_has_left_it() {
     let (lab, app) = (Lab::new(), |mistake| with_app(3, "survives = 1", mistake));
     // The faults end while the server is dead.
@@ -218,6 +219,7 @@ fn a_promise_that_cannot_be_kept_is_an_error() {
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn a_search_finds_the_mistakes_that_need_a_lasting_fault() {
     let search = "fuzz --system cluster.toml --seed 1 --jobs 1 --no-minimize --stop-on-first --runs";
     let moving = |cluster| format!("new_addresses = true\n{cluster}");

@@ -69,6 +69,7 @@ fn shop(check: &str, defect: &str) -> String {
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn no_kind_of_check_passes_a_shop_that_has_stopped_working() {
     let lab = Lab::new().compile("shop", "");
     let script = "import os, time, orders\nfor _ in range(20): orders.carry_out(os.urandom(2)); time.sleep(0.1)";
@@ -229,6 +230,7 @@ fn each_run_is_in_one_row_of_the_summary() {
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn a_last_command_that_swallows_its_errors_has_to_reach_a_server() {
     let lab = Lab::new().compile("shop", "");
     let script = format!("#!{PYTHON} -S\nimport os, socket\nsocket.socket().connect_ex((os.environ['API'], 80))");

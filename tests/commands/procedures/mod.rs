@@ -121,6 +121,7 @@ fn an_upgrade_of_all_nodes_includes_one_whose_single_upgrade_was_still_waiting()
 
 /// Node 0 is the primary, and does not start with a later version than a standby has.
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn roles_are_upgraded_in_their_order_and_rolled_back_in_the_opposite_one() {
     let lab = Lab::with("depot");
     let roles = |order: &str| {
@@ -161,6 +162,7 @@ fn the_plan_waits_for_slow_steps_so_that_its_faults_meet_the_later_ones() {
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn some_upgrades_stop_the_nodes_with_sigterm_and_none_starts_the_old_version_again() {
     let lab = Lab::with("depot");
     lab.plan(&[(100, ALL_UPGRADED)], 1_000);
@@ -200,6 +202,7 @@ fn an_upgrade_is_undone_only_as_far_as_the_file_promises() {
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn a_restore_has_the_writes_from_before_its_backup_and_owes_no_later_one() {
     let lab = Lab::with("depot");
     lab.plan(&[(900, RESTORED), (950, CRASH)], 2_000);
@@ -223,6 +226,7 @@ fn a_backup_that_leaves_nothing_is_a_mistake_of_the_set_up() {
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn after_a_lost_quorum_the_cluster_serves_and_takes_new_members() {
     let lab = Lab::with("depot");
     lab.plan(&[(2_000, "LoseQuorum = { target = { Replica = 2 } }"), (2_200, CRASH)], 2_500);
@@ -232,6 +236,7 @@ fn after_a_lost_quorum_the_cluster_serves_and_takes_new_members() {
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn a_command_that_always_works_without_faults_has_to_work_after_them() {
     let (lab, compact) = (Lab::with("depot"), "admin.compact = './depot compact'");
     let on = |node| format!("Admin = {{ name = 'compact', target = {{ Replica = {node} }} }}");
@@ -249,6 +254,7 @@ fn a_command_that_always_works_without_faults_has_to_work_after_them() {
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn a_campaign_finds_a_way_back_that_is_closed_and_the_failure_shrinks_to_its_steps() {
     let lab = Lab::with("depot");
     lab.depot(&[WORKLOAD, UPGRADE, "rollback = true\nspeed = 1"], "one-way");
@@ -259,6 +265,7 @@ fn a_campaign_finds_a_way_back_that_is_closed_and_the_failure_shrinks_to_its_ste
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn a_campaign_soon_upgrades_all_nodes_and_restores_a_backup() {
     for (keys, defect, words) in
         [(UPGRADE, "format", "the final format is unreadable"), (RESTORE, "short-backup", "set: an element is lost")]
@@ -269,6 +276,7 @@ fn a_campaign_soon_upgrades_all_nodes_and_restores_a_backup() {
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn a_campaign_loses_the_quorum_after_a_change_of_the_members() {
     let (lab, members) = (Lab::with("depot"), "admin.remove = 'true'\nadmin.add = './depot add {target.id}'");
     lab.depot(
@@ -298,6 +306,7 @@ fn the_trial_transfers_from_the_node_that_leads_by_then() {
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn a_trial_in_which_a_node_is_never_healthy_names_its_operations() {
     let lab = Lab::with("depot");
     lab.plan(&[(100, CRASH)], 500)
@@ -309,6 +318,7 @@ fn a_trial_in_which_a_node_is_never_healthy_names_its_operations() {
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn a_bug_in_the_trial_hides_no_mistake_in_another_command() {
     let (lab, upgrade) = (Lab::with("depot"), "upgrade = 'echo panic: new code; exit 1'\n");
     lab.plan(&[(100, CRASH)], 500).depot(&[WORKLOAD, upgrade], "none").shows(0, &[PASSED]);
@@ -317,6 +327,7 @@ fn a_bug_in_the_trial_hides_no_mistake_in_another_command() {
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn a_stall_says_that_a_client_has_ended_without_a_reply() {
     let lab = Lab::with("depot");
     let client = "workload = 'set'\nrecovery = '2s'\nclient = 'test -e broken && echo Error: no token && exit 3; {here}/depot client'\n";

@@ -117,6 +117,7 @@ fn a_skipped_test_is_no_service() {
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn each_key_that_was_in_use_has_to_be_served_without_a_node() {
     let lab = Lab::new();
     let faults = [(600, "Pause = { target = { Replica = 1 }, duration = '60s' }")];
@@ -165,6 +166,7 @@ fn bystander(after_restart: &str, keys: &str) -> String {
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn every_node_has_to_come_back() {
     let lab = Lab::new();
     for (after_restart, keys, code, words) in [
@@ -183,6 +185,7 @@ fn every_node_has_to_come_back() {
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn no_further_node_is_taken_away_while_one_catches_up() {
     let lab = Lab::new();
     // A node that catches up exits if it loses a peer.

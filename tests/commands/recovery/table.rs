@@ -77,27 +77,32 @@ fn agrees(client: &str, may_lose_node: bool) {
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn under_a_workload() {
     agrees("workload = 'echo'\nclient = './desk client {address}'", true);
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn under_a_driver_that_states_its_check_after_each_attempt() {
     agrees("driver = './desk blind'", true);
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn under_a_program_that_checks_itself() {
     agrees("[roles.app]\nfaults = false\nnode = './desk checks'", true);
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn under_a_test() {
     agrees("test = './desk test'\nexpected_errors = ['no answer']", true);
 }
 
 /// A file with templates cannot have `survives`.
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn under_templates() {
     agrees("templates = 'template'\nexpected_errors = ['no answer']\nenvironment.DESK = '{here}/desk'", false);
 }

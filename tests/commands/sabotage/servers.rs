@@ -159,16 +159,19 @@ fn check_all_workloads(way: &str, key: &str) {
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn a_broken_node_of_maelstrom_never_passes() {
     check_all_workloads("maelstrom", "maelstrom = true");
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn a_broken_server_with_a_client_never_passes() {
     check_all_workloads("server", "client = 'CLIENT'");
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn a_broken_server_with_a_driver_or_a_test_never_passes() {
     for keys in ["driver = 'CLIENT 999'\nfinal = 'CLIENT 1'", "test = 'CLIENT 30'"] {
         assert_eq!(misjudged("server", "set", keys).concat(), "", "{keys}");

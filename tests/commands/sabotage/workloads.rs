@@ -61,11 +61,13 @@ fn only_the_correct_system_passes(here: &Path, program: &Path, system: &str, wor
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn no_broken_replica_passes() {
     only_the_correct_system_passes(directory().path(), &example("sabotage"), "replica", &each_workload());
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn no_broken_library_passes() {
     // The host needs a state machine, which `echo` lacks. `store` is its default.
     let workloads = each_workload().into_iter().map(|name| if name == "echo" { "store" } else { name }).collect();
@@ -73,6 +75,7 @@ fn no_broken_library_passes() {
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn no_broken_async_library_passes() {
     only_the_correct_system_passes(directory().path(), &example("sabotage"), "async-library", &each_workload());
 }

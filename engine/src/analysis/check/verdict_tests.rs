@@ -163,6 +163,7 @@ fn an_invalid_history_stays_invalid_among_unrelated_operations_in_each_notation(
 
 /// `VOPR_ALL_LEVELS=1` tries every level instead of one for each kind of check.
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn an_invalid_history_stays_invalid_among_100_000_unrelated_operations() {
     let some = [
         "register linearizable",

@@ -37,6 +37,7 @@ fn texts<'a>(document: &'a roxmltree::Document<'_>, class: &str) -> Vec<&'a str>
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn every_regression_can_be_drawn_and_its_lanes_have_no_gaps() {
     for kmb in regressions() {
         let timeline = build::replay(&kmb).expect("it runs");

@@ -25,6 +25,7 @@ fn random_actions(scenario: &Scenario, draw: &mut Draw, count: u64) -> Vec<Actio
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn a_run_that_continues_from_a_snapshot_is_the_whole_run() {
     let (mut world, mut whole) = (World::of::<Vsr>(), World::of::<Vsr>());
     world.keep_snapshots(4, usize::MAX);

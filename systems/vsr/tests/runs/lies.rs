@@ -39,6 +39,7 @@ fn is_told((kind, field, how): LieRule, world: &mut World) -> bool {
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
 fn every_lie_of_a_palette_is_told() {
     let mut world = World::of::<Vsr>();
     let palettes = ScenarioType::ALL.iter().map(|kind| kind.create_scenario().palette);
