@@ -151,7 +151,8 @@ mod servers {
     #[test]
     fn generated_projects_run_and_a_saved_failure_of_a_rust_test_keeps_its_bug() {
         let here = directory();
-        let tar = Command::new("tar").arg("-xf").arg(stored("1711c503/projects.tar.xz")).current_dir(&here).status();
+        // With the old times of the files, Cargo would take the fixed program of the last run for their build.
+        let tar = Command::new("tar").arg("-xmf").arg(stored("1711c503/projects.tar.xz")).current_dir(&here).status();
         assert!(tar.expect("tar").success());
         for project in ["my-server", "my-service"] {
             stdout(&mut vopr(&here.path().join(project), "run --scenario baseline -n 1 --seed 1"), 0);
