@@ -283,6 +283,7 @@ fn a_failure_of_a_raft_is_explained_and_drawn_in_its_own_words() {
 
     systems::add(const { &[SystemEntry::of::<Raftbare>()] });
     let kmb = Failure::read(Path::new("../../results/findings/raftbare-0.2.2/vote-ignores-term.kmb")).unwrap();
+    vopr::for_macros::register_systems();
     let mut engine = Engine::for_case(&kmb.case).unwrap();
     let outcome = engine.run(&kmb.case, RunOptions::RECORDED);
     let Verdict::Violated(violation) = &outcome.verdict else { panic!("{outcome:?}") };
@@ -302,6 +303,7 @@ fn a_failure_of_a_raft_is_explained_and_drawn_in_its_own_words() {
 /// docs/findings labels these as slow.
 #[test]
 fn only_these_stalls_end_by_themselves() {
+    vopr::for_macros::register_systems();
     let mut slow = Vec::new();
     for folder in [
         "raft-0.7.0",
