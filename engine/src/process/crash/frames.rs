@@ -93,7 +93,7 @@ fn frames(stack: &[(&Path, u64)], program: &Path) -> Vec<Frame> {
 
 fn frame(Function { name, file }: &Function, is_library: bool) -> Frame {
     let of_name = name.trim_start_matches(['<', '&']).split_once("::").map(|(first, _)| first);
-    let of_name = of_name.filter(|first| !first.contains(['<', ' ']));
+    let of_name = of_name.filter(|first| !first.contains(['<', '>', '[', '(', '*', ' ']));
     let folder = file.rsplit_once("/src/").filter(|_| Path::new(file).extension().is_some_and(|it| it == "rs"));
     let of_file = folder.and_then(|(before, _)| before.rsplit('/').next());
     // A published crate's folder has the name of its package and its version.
@@ -105,7 +105,11 @@ fn frame(Function { name, file }: &Function, is_library: bool) -> Frame {
     let short = short(name);
     // Without line tables, only its trait tells whose code `<T as alloc::Trait>::method` is.
     let of_trait = || Some(name.split_once(" as ").filter(|_| file.is_empty())?.1.split_once("::")?.0);
+    // Only the standard library has methods of primitive types, such as `<[u8]>::to_vec`, and the traits within them.
+    let is_of_primitive =
+        name.starts_with('<') && of_name.is_none() && (!name.contains(" as ") || name.contains(" as <"));
     if of_name.or_else(of_trait).is_some_and(|first| RUNTIME_CRATES.contains(&first))
+        || is_of_primitive
         || ["/rustc/", "/rust/deps/"].iter().any(|folder| file.starts_with(folder))
         || short.is_empty()
     {
@@ -194,6 +198,19 @@ mod tests {
         assert_eq!(top_of(&called, false).as_deref(), Some("append deliver"));
         assert_eq!(top_of(&inlined, false), top_of(&called, false));
         assert_eq!(short("decode.constprop.0"), "decode");
+    }
+
+    #[test]
+    fn a_method_of_a_primitive_type_is_the_systems_only_by_its_own_trait() {
+        let top = |name| top_of(&[(name, ""), ("mine::append", ""), ("<sim::world::World>::live", "")], false);
+        for name in [
+            "<u8 as <[_]>::to_vec_in::ConvertVec>::to_vec::<alloc::alloc::Global>",
+            "<[mine::Entry]>::sort",
+            "<u64>::pow",
+        ] {
+            assert_eq!(top(name).as_deref(), Some("append"), "{name}");
+        }
+        assert_eq!(top("<[u8] as mine::Codec>::decode").as_deref(), Some("decode append"));
     }
 
     #[test]
