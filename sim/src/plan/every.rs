@@ -1,6 +1,6 @@
 //! The moments of a repeating fault: an action that repeats, such as "at about every third start of a view".
 //!
-//! Only a plan has rules. A scenario turns each into single actions when it builds the case (`scenarios/src/standing.rs`).
+//! Only a plan has rules. A scenario turns each into single actions when it builds the case (`scenarios/src/repeating.rs`).
 
 use crate::plan::slots::{frozen, number, pick};
 use crate::plan::{Trigger, When};

@@ -1,6 +1,6 @@
 //! Draws repeating faults, such as "at about every third start of a view, crash that replica for 5 ms".
 //!
-//! A plan has few of them: where everything fails at once, the cluster does no work. `scenarios/src/standing.rs` expands them.
+//! A plan has few of them: where everything fails at once, the cluster does no work. `scenarios/src/repeating.rs` expands them.
 
 use scenarios::{Draw, Scenario};
 use sim::base::time::MILLISECOND;
