@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use engine::stored::kmb::Kmb;
-use sim::{System, Verdict, World, RunOptions};
+use engine::stored::kmb::Failure;
+use sim::{RunOptions, System, Verdict, World};
 
 /// Asserts that a folder of results/findings has so many failure files, and that each replays to its violation and its digest.
 pub fn replay<S: System>(folder: &str, count: usize) {
@@ -12,7 +12,7 @@ pub fn replay<S: System>(folder: &str, count: usize) {
     let files: Vec<_> = files.filter(|file| file.extension().is_some_and(|ending| ending == "kmb")).collect();
     assert_eq!(files.len(), count);
     for file in files {
-        let (name, kmb) = (file.display(), Kmb::read(&file).expect("a failure file"));
+        let (name, kmb) = (file.display(), Failure::read(&file).expect("a failure file"));
         let outcome = World::of::<S>().run(&kmb.case, RunOptions::PLAIN);
         let expected = kmb.expected.as_ref().expect("a violation");
         let is_same = matches!(&outcome.verdict, Verdict::Violated(violation) if expected.matches(violation));

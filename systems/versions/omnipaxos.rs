@@ -37,7 +37,6 @@ pub mod duties {
 use std::process::ExitCode;
 
 use vopr::SystemEntry;
-use sim::RunOptions;
 
 /// The crate's version; the package has the same.
 pub const VERSION: &str = env!("CARGO_PKG_VERSION");
@@ -59,7 +58,7 @@ pub fn finds(scenario: &str, runs: u64, rule: &str) -> bool {
     let scenario = scenarios::ScenarioType::from_name(scenario).expect("it exists").create_scenario();
     let mut world = sim::World::of::<OmniPaxos>();
     (1..=runs).any(|seed| {
-        let outcome = world.run(&scenario.random_case(NAME, &[], seed), RunOptions::PLAIN);
+        let outcome = world.run(&scenario.random_case(NAME, &[], seed), sim::RunOptions::PLAIN);
         matches!(outcome.verdict, sim::Verdict::Violated(violation) if violation.rule == rule)
     })
 }

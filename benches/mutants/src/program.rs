@@ -6,14 +6,14 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use engine::cases::cause::Cause;
+use engine::execute::executor::patient_verdict;
+use engine::measure::bench::control::Control;
 use engine::search::targets::Target;
 use engine::stored::kmb::Failure;
 use engine::stored::known::Known;
 use engine::systems::{Engine, SystemEntry, runs_ended};
 use sim::{Case, Verdict};
 use switches::{acting, choose, setting};
-use engine::measure::bench::control::Control;
-use engine::execute::executor::patient_verdict;
 
 const RANDOM_RUNS: u64 = 1_000;
 /// A mutant that acts in more of them is left out: it is either shallow or harmless, and would be tried in most runs.
@@ -58,7 +58,7 @@ impl Judge {
     fn cause(&mut self, case: &Case, mutant: Option<usize>) -> Option<Cause> {
         choose(mutant);
         let run = AssertUnwindSafe(|| {
-            let cause = Cause::of(&self.engine.run(case, RunOptions::PLAIN))?;
+            let cause = Cause::of(&self.engine.run(case, sim::RunOptions::PLAIN))?;
             // A search confirms a new stall by waiting.
             let verdict = || patient_verdict(Engine::without_coverage(self.target.system), Known::default(), case);
             (self.is_older(&cause) || matches!(verdict(), Verdict::Violated(_))).then_some(cause)
@@ -143,7 +143,7 @@ fn control(Judge { target, mut engine, .. }: Judge) {
     let mut control = Control::new(&target.choice, number("SEED").expect("a seed") as u64);
     loop {
         let input = control.next(engine.simulated());
-        engine.run(&target.case(&[], &input), RunOptions::PLAIN);
+        engine.run(&target.case(&[], &input), sim::RunOptions::PLAIN);
         if switches::hooks::log(&input) {
             return;
         }

@@ -1,8 +1,8 @@
 //! The part of the crate's interface that changed, for the versions before 0.2.3: indexes are `u64`, appending returns
 //! the length of the log, and no write is atomic.
 
-use omnipaxos::ballot_leader_election::Ballot;
 use omnipaxos::ServerConfig;
+use omnipaxos::ballot_leader_election::Ballot;
 use omnipaxos::messages::Message;
 use omnipaxos::messages::sequence_paxos::PaxosMsg;
 use omnipaxos::storage::{Entry, NoSnapshot, StopSign, Storage, StorageResult};

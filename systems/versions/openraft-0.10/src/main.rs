@@ -23,7 +23,7 @@ mod tests {
     use sim::RunOptions;
     use std::path::Path;
 
-    use engine::stored::kmb::Kmb;
+    use engine::stored::kmb::Failure;
     use openraft_system::OpenRaft;
     use scenarios::{Scenario, ScenarioType};
     use sim::{Verdict, World};
@@ -35,7 +35,8 @@ mod tests {
         for scenario in ScenarioType::ALL.iter().map(|kind| kind.create_scenario().of_system::<OpenRaft>()) {
             if scenario.not_applicable::<OpenRaft>().is_none() {
                 for seed in 1..=2 {
-                    let verdict = world.run(&scenario.random_case("openraft-0.10", &[], seed), RunOptions::PLAIN).verdict;
+                    let verdict =
+                        world.run(&scenario.random_case("openraft-0.10", &[], seed), RunOptions::PLAIN).verdict;
                     assert!(!matches!(verdict, Verdict::Violated(_)), "{}, seed {seed}: {verdict:?}", scenario.title());
                     runs += 1;
                     passed += u32::from(verdict == Verdict::Passed);
@@ -50,7 +51,7 @@ mod tests {
     #[test]
     fn a_leader_that_restarts_reads_nothing_from_the_past() {
         let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("restarted-leader-reads-the-past.kmb");
-        let kmb = Kmb::read(&file).expect("a failure file");
+        let kmb = Failure::read(&file).expect("a failure file");
         let verdict = World::of::<OpenRaft>().run(&kmb.case, RunOptions::PLAIN).verdict;
         assert!(!matches!(verdict, Verdict::Violated(_)), "{verdict:?}");
         passes(include_str!("../../../tests/openraft-power-losses.toml"), 10);

@@ -26,9 +26,9 @@ fn main() -> std::process::ExitCode {
 
 #[cfg(test)]
 mod tests {
-    use sim::RunOptions;
     use openraft_system::OpenRaft;
     use scenarios::Scenario;
+    use sim::RunOptions;
     use sim::{Verdict, World};
 
     /// Whether one of the first 20 random runs breaks this rule. `systems/tests` has the same runs of 0.9.25, which pass.

@@ -1,7 +1,7 @@
 //! `vopr` with a rolling upgrade from `openraft` 0.9.24 to 0.9.25 in addition to its other systems.
 
-use vopr::async_host::{Host, Upgrade, Versions};
 use vopr::SystemEntry;
+use vopr::async_host::{Host, Upgrade, Versions};
 
 struct ToNewest;
 
@@ -21,8 +21,8 @@ fn main() -> std::process::ExitCode {
 
 #[cfg(test)]
 mod tests {
-    use sim::RunOptions;
     use scenarios::Scenario;
+    use sim::RunOptions;
     use sim::{System, Verdict, World};
 
     use super::Upgraded;
@@ -43,6 +43,9 @@ mod tests {
     #[test]
     fn a_leader_of_the_old_version_has_its_bug() {
         let mut verdicts = verdicts(include_str!("../../../../results/findings/openraft-0.9.24/seven-replicas.toml"));
-        assert!(verdicts.any(|it| matches!(it, Verdict::Violated(violation) if violation.rule == "committed without a quorum")));
+        assert!(
+            verdicts
+                .any(|it| matches!(it, Verdict::Violated(violation) if violation.rule == "committed without a quorum"))
+        );
     }
 }
