@@ -92,7 +92,8 @@ fn frames(stack: &[(&Path, u64)], program: &Path) -> Vec<Frame> {
 }
 
 fn frame(Function { name, file }: &Function, is_library: bool) -> Frame {
-    let of_name = name.trim_start_matches(['<', '&']).split_once("::").map(|(first, _)| first);
+    let of_name =
+        name.trim_start_matches(['<', '&']).trim_start_matches("dyn ").split_once("::").map(|(first, _)| first);
     let of_name = of_name.filter(|first| !first.contains(['<', '>', '[', '(', '*', ' ']));
     let folder = file.rsplit_once("/src/").filter(|_| Path::new(file).extension().is_some_and(|it| it == "rs"));
     let of_file = folder.and_then(|(before, _)| before.rsplit('/').next());
@@ -210,7 +211,9 @@ mod tests {
         ] {
             assert_eq!(top(name).as_deref(), Some("append"), "{name}");
         }
-        assert_eq!(top("<[u8] as mine::Codec>::decode").as_deref(), Some("decode append"));
+        for name in ["<[u8] as mine::Codec>::decode", "<dyn mine::Codec>::decode"] {
+            assert_eq!(top(name).as_deref(), Some("decode append"), "{name}");
+        }
     }
 
     #[test]
