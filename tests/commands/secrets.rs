@@ -449,9 +449,9 @@ fn a_store_and_a_replay_tell_two_clusters_apart() {
     let is_received = |file: &PathBuf| file.to_string_lossy().contains("fleet-");
     assert!(fuzz("cluster", "received", 1).1.iter().any(is_received), "the same cluster gets the finding");
     assert_eq!(fuzz("other", "unrelated", 4), (Some(0), Vec::new()));
-    vopr(here, "repro --system other.toml")
-        .arg(&found[0])
-        .assert()
-        .code(6)
-        .stdout(predicates::str::contains("another cluster"));
+    // One of these has a fault at a line that the other cluster never prints.
+    for file in found {
+        let replay = vopr(here, "repro --other-seeds 2 --system other.toml").arg(file).assert();
+        replay.code(6).stdout(predicates::str::contains("another cluster"));
+    }
 }

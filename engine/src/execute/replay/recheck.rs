@@ -35,7 +35,8 @@ impl Recheck {
         let both = then.zip(today.as_ref());
         let mut replay = replayer.conclude(engine, plain);
         let seems_fixed = replay.verdict == Replayed::Compared(Comparison::NoViolation) && !kmb.is_marked_fixed;
-        if let Some((then, _)) = both.filter(|(then, today)| seems_fixed && then.is_unrelated_to(today)) {
+        let is_open = seems_fixed || replay.verdict == Replayed::Undecided;
+        if let Some((then, _)) = both.filter(|(then, today)| is_open && then.is_unrelated_to(today)) {
             replay.verdict = Replayed::Undecided;
             replay.cut_off = Some(text::printable(&format!("it was found on another cluster, {}", then.id.file)));
         }
