@@ -27,6 +27,12 @@ pub fn command(program: &Path, directory: &Path, arguments: &str) -> Command {
         command.env("CARGO_NET_OFFLINE", "true").env("CARGO_HOME", concat!(env!("CARGO_TARGET_TMPDIR"), "/cargo-home"));
     }
     command.current_dir(directory).args(arguments.split_whitespace());
+    // Minimizing would take most of the time, and only a test that asks for its failures looks at them.
+    if arguments.starts_with("run ")
+        && !["--save-failures", "--no-minimize", " -- "].iter().any(|it| arguments.contains(it))
+    {
+        command.arg("--no-minimize");
+    }
     command
 }
 

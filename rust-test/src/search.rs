@@ -73,7 +73,7 @@ impl<'a> Search<'a> {
         // With given faults, the fuzzer has little to change, and fresh seeds reach more.
         let is_random = self.scenario.is_some() && !is_campaign;
         let mut search = self.vopr(if is_random { "run" } else { "fuzz" }, &cluster);
-        search.arg(if is_random { "--save-failures" } else { "--stop-on-first" });
+        search.args((!is_random).then_some("--stop-on-first"));
         search.arg("--output-dir").arg(&data).arg(format!("--jobs={jobs}")).args(self.known());
         search.args(iterations.or((!is_campaign).then_some(runs)).map(|runs| format!("--runs={runs}")));
         search.args(seed.or((!is_campaign).then_some(1)).map(|seed| format!("--seed={seed}")));
@@ -108,7 +108,6 @@ impl<'a> Search<'a> {
         let (ended, copy) = self.repro(file, cluster)?;
         let (name, closer) = (self.shown(file), self.commands(&copy, cluster));
         match ended.code {
-            Some(0) if self.known.is_some() => println!("{name} no longer fails, or is a known bug"),
             Some(0) => println!("{name} no longer fails"),
             Some(VIOLATION) => {
                 let story = self.story(&copy, cluster)?.unwrap_or(ended.text);
@@ -127,8 +126,11 @@ impl<'a> Search<'a> {
 
     /// Replays a copy. After a rebuild, only a similar run may fail, and the copy then has that run.
     fn repro(&self, file: &Path, cluster: &Path) -> Result<(Ended, PathBuf), String> {
-        let copy = self.work.join("failure.kmb");
-        fs::read(file).and_then(|bytes| fs::write(&copy, bytes)).map_err(cannot("copy", file))?;
+        // In a folder of this name, no list of known bugs excuses it.
+        let folder = self.work.join("regressions");
+        let copy = folder.join("failure.kmb");
+        let bytes = fs::create_dir_all(&folder).and_then(|()| fs::read(file));
+        bytes.and_then(|bytes| fs::write(&copy, bytes)).map_err(cannot("copy", file))?;
         let mut repro = self.vopr("repro", cluster);
         repro.arg(&copy).args(["--renew", "--other-seeds", SIMILAR_RUNS]).args(self.known());
         Ok((self.finish(&mut repro)?, copy))

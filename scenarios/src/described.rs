@@ -31,6 +31,8 @@ pub trait Description: Debug + Send + Sync {
     /// # Errors
     /// A mistake in the set-up. The first line names it; a line that begins with `hint: ` says what to do.
     fn try_out(&'static self) -> Result<(), String>;
+    /// Under how many seeds a search sets it up.
+    fn setup_seeds(&'static self) -> u8;
     /// Where two runs of a case first differ, in words.
     fn difference(&'static self, case: &Case) -> Option<String>;
     /// Whether an invariant needs something that the system does not report.

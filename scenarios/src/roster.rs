@@ -56,7 +56,7 @@ pub struct Roster {
     pub has_test: bool,
     /// Whether its file says that it survives the loss of a node.
     pub has_failover: bool,
-    /// Whether its file states the time for a recovery, so that a run which passes was not slow.
+    /// Whether its file states the time for a recovery.
     pub has_deadline: bool,
     /// Whether the file has the command `healthy`.
     pub has_health_check: bool,
@@ -220,6 +220,11 @@ impl Scenario {
         for action in actions {
             if !(freezes_machines && matches!(action.what, ActionKind::Pause { .. })) {
                 action.what = self.as_written(action.what);
+            }
+            // A set of members cannot name each node.
+            if matches!(action.what, ActionKind::Reconfigure { .. }) {
+                let node = ReplicaId(draw.below(self.nodes().into()) as u8);
+                action.what = ActionKind::Readmit { target: Target::Replica(node) };
             }
             if let Some(target) = action.what.target_mut()
                 && times.iter().filter(|when| **when == action.when).count() == 1

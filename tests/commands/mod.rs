@@ -14,6 +14,8 @@ mod cluster_projects;
 mod clusters;
 mod corpus;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
+mod doubts;
+#[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 mod drivers;
 mod errors;
 mod evidence;

@@ -341,10 +341,10 @@ fn the_action_keeps_quoted_arguments_whole_and_passes_the_known_causes() {
     assert!(!here.path().join("ran").exists());
 }
 
-/// This program stands in for both builds, and a planted bug for the code of a commit.
+/// This program stands in for the build, and a planted bug for the code of a commit.
 #[cfg(unix)]
 #[test]
-fn a_finding_of_the_night_fails_the_workflow_unless_the_accepted_commit_has_it() {
+fn a_finding_of_the_night_fails_the_workflow() {
     const BUG: &str = "commit-quorum-minus-one";
     let here = directory();
     vopr(here.path(), "new mine").assert().code(0);
@@ -360,9 +360,8 @@ fn a_finding_of_the_night_fails_the_workflow_unless_the_accepted_commit_has_it()
         let step = workflow.split("\n      - name: ").find(|step| step.starts_with(name)).expect(name);
         step.split_once("run: ").expect("its script").1.trim_start_matches('|')
     };
-    bash("git init -q && git add vopr.toml && git -c user.name=a -c user.email=a@example.com commit -qm first").code(0);
     let search = format!("baseline --runs 5 --seed 1 --no-minimize --bug {BUG}");
-    bash(&script("Search for an hour").replace("--time 1h --jobs 4", &search)).code(0);
+    bash(&script("Search for an hour").replace("--time 1h --jobs 4", &search)).code(1);
     // Cargo ignores `build.rustflags` if a target has flags. The compiler has to get both those and the ones for edges.
     let small = here.path().join("small");
     fs::create_dir_all(small.join(".cargo")).expect("a folder");
@@ -373,14 +372,6 @@ fn a_finding_of_the_night_fails_the_workflow_unless_the_accepted_commit_has_it()
     bash(&script("Search for an hour").replace("cargo run -- fuzz --time 1h --jobs 4", &in_small))
         .code(0)
         .stdout("edges true, own true");
-    bash(script("Build the earlier commit")).code(1).stdout(contains("the cache has no accepted commit"));
-    bash(script("Accept this commit")).code(0);
-    bash(script("Build the earlier commit")).code(0);
-    assert_eq!(fs::read_to_string(project.join("output")).expect("it is there"), "found=true\nbuilt=true\n");
-    let look = |bugs: &str| bash(&script("Look for the findings").replace("--seed 1", &format!("--seed 1 {bugs}")));
-    look(&format!("--bug {BUG} --before-bug {BUG}")).code(0).stdout(contains("::warning::"));
-    look(&format!("--bug {BUG}")).code(1).stdout(contains("regression: commit_quorum"));
-    look("").code(2).stderr(contains("no file fails in this build"));
 }
 
 #[test]

@@ -21,7 +21,7 @@ const OTHER_COMMANDS: &str = "Other commands";
 /// The headings of the options of `run` and `fuzz`, which each have some of these options. The first group has no heading of
 /// its own, and also gets the options that are not listed here.
 const OPTIONS: &[(Option<&str>, &[&str])] = &[
-    (None, &["system", "scenario", "time", "iterations", "runs", "seed", "jobs", "save-failures", "output-dir"]),
+    (None, &["system", "scenario", "time", "iterations", "runs", "seed", "jobs", "output-dir"]),
     (Some("What to test"), &["targets", "phase", "scenario-file", "faults", "bug", "check-determinism"]),
     (Some("Known bugs"), &["known", "ignore", "ignore-file", "only"]),
     (Some("The search"), &["stop-on-first", "stop-on", "toward", "corpus", "no-seeds"]),

@@ -40,7 +40,8 @@ const ALL_CHECKED: &str = "every invariant is always checked";
 const MARKS: &str = "a scenario fails by itself if its runs do not show what it is for";
 
 /// Options that are accepted and change nothing: the command, the option, whether it has a value, and why.
-const IDLE: [(&str, &str, bool, &str); 8] = [
+const IDLE: [(&str, &str, bool, &str); 9] = [
+    ("run", "save-failures", false, "failures are always saved"),
     ("run", "enable-invariant", true, ALL_CHECKED),
     ("run", "core-invariants-only", false, ALL_CHECKED),
     ("run", "require-all-invariants", false, ALL_CHECKED),
@@ -63,7 +64,7 @@ pub(crate) fn accept(mut command: Command, mut line: Vec<OsString>) -> (Command,
         if line[place] == "--list-scenarios" {
             line[place] = "scenarios".into();
         } else if line[place].as_encoded_bytes().starts_with(b"-") {
-            line.splice(place..place, ["run".into(), "--skip-elsewhere".into()]);
+            line.insert(place, "run".into());
         }
     }
     let no_faults = line.iter().any(|word| word == "--no-faults");

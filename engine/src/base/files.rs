@@ -13,8 +13,13 @@ use crate::base::error::Error;
 /// The maximum size of a text that a user has written, in bytes.
 const TEXT_BYTES_MAX: u64 = 1 << 20;
 
-/// Reads a TOML file that a user has written. `what` it is goes into errors.
+/// Reads a TOML file that a user has written, with LF at the end of each line. `what` it is goes into errors.
 pub fn read_toml(path: &Path, what: &str) -> Result<String, Error> {
+    Ok(read_to_edit(path, what)?.replace("\r\n", "\n"))
+}
+
+/// The same with the line endings that the file has.
+pub fn read_to_edit(path: &Path, what: &str) -> Result<String, Error> {
     let mut bytes = Vec::new();
     let read = File::open(path).and_then(|file| file.take(TEXT_BYTES_MAX + 1).read_to_end(&mut bytes));
     read.map_err(|error| Error::io("read", path, &error, "check the path"))?;

@@ -215,7 +215,7 @@ impl Directory {
     pub fn read(directory: &Path) -> Result<Directory, Error> {
         let cannot = |error: std::io::Error| {
             let next = if error.kind() == std::io::ErrorKind::NotFound {
-                format!("`{} fuzz` and `run --save-failures` make one", text::program())
+                format!("`{} fuzz` and `run` make one", text::program())
             } else {
                 "check the path".to_string()
             };

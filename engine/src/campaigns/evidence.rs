@@ -15,8 +15,10 @@ const SURVIVES: &str = "survives";
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Evidence {
     runs: u64,
-    /// The faults that were injected.
+    /// The faults that were injected and had an effect, and those that had none.
     faults: u64,
+    #[serde(default)]
+    faults_without_effect: u64,
     /// How many things of each kind were checked, such as commits or reads.
     examined: Counts,
     #[serde(default)]
@@ -24,7 +26,7 @@ pub struct Evidence {
     /// Those in which the leader stayed away; `None` if none of them knew its leader.
     #[serde(default)]
     failovers_of_leaders: Option<Failovers>,
-    /// The runs that recovered only after their deadline.
+    /// The runs of a library that recovered only after its usual deadline.
     #[serde(default)]
     slow: u64,
     /// For keys of a cluster file, the runs that have tested what the key states, and those that could not.
@@ -60,7 +62,7 @@ impl Evidence {
     pub(crate) fn add(&mut self, engine: &Engine, is_slow: bool) {
         let roster = engine.system().description().and_then(|it| it.roster());
         let exercised = engine.exercised();
-        self.slow += u64::from(exercised.is_slow || is_slow && roster.is_none_or(|it| !it.has_deadline));
+        self.slow += u64::from(is_slow);
         let has_failover = exercised.failover.is_some();
         let of_failover =
             (roster.is_some() && (has_failover || exercised.has_idle_failover)).then_some((SURVIVES, has_failover));
@@ -80,7 +82,9 @@ impl Evidence {
             }
         }
         self.runs += 1;
-        self.faults += engine.faults();
+        let (faults, idle) = engine.faults();
+        self.faults += faults;
+        self.faults_without_effect += idle;
         for (number, things) in &engine.exercised().examined {
             *self.examined.entry((*things).to_string()).or_default() += number;
         }
@@ -89,6 +93,7 @@ impl Evidence {
     pub(crate) fn merge(&mut self, other: &Evidence) {
         self.runs += other.runs;
         self.faults += other.faults;
+        self.faults_without_effect += other.faults_without_effect;
         self.slow += other.slow;
         self.failovers.merge(other.failovers);
         if let Some(other) = other.failovers_of_leaders {
@@ -123,7 +128,7 @@ impl Evidence {
         self.runs > 0 && self.faults == 0
     }
 
-    /// A line on failovers, unless the system has no replicas, and one on slow runs, if there were any.
+    /// A line on failovers, unless the system has no replicas, and one each on slow runs and idle faults, if any.
     pub fn recoveries(&self, system: &str) -> String {
         let roster = SystemEntry::find(system).ok().and_then(|system| system.description()?.roster());
         let runs = |runs: u64| count(runs as usize, "run", "runs");
@@ -145,10 +150,14 @@ impl Evidence {
             _ => Some("failover was not tested: no passing run had a failover phase".into()),
         };
         let slow = (self.slow > 0).then(|| {
-            let key = if roster.is_some() { "`recovery` in the cluster file" } else { "`heal_max` in a scenario file" };
-            format!("slow: {} recovered only after the usual deadline; to fail such runs, set {key}", runs(self.slow))
+            let runs = runs(self.slow);
+            format!("slow: {runs} recovered only after the usual deadline; to fail such runs, set `heal_max` in a scenario file")
         });
-        failovers.into_iter().chain(slow).map(|line| line + "\n").collect()
+        let idle = (self.faults_without_effect > 0).then(|| {
+            let faults = count(self.faults_without_effect as usize, "fault", "faults");
+            format!("not counted: {faults} had no effect, since no packet, call or thread met them")
+        });
+        failovers.into_iter().chain(slow).chain(idle).map(|line| line + "\n").collect()
     }
 
     /// The totals in one line.

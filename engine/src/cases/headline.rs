@@ -1,9 +1,9 @@
 //! The first line of a finding, which says what happened.
 //!
-//! A rule cannot do that: it has `#` for each number and is cut to a fixed length, so that all failures of a bug share it.
+//! A rule cannot do that: it lacks the numbers and is cut to a fixed length, so that all failures of a bug share it.
 
-use sim::invariants::diagnosis;
 use sim::invariants::process::{no_panic, property};
+use sim::invariants::{diagnosis, number_classes};
 use sim::recovery::deadline::DEADLINE_WAS;
 
 use crate::base::format::printable;
@@ -25,15 +25,19 @@ pub fn headline(violation: &Violation) -> String {
         }
         _ if seen.is_empty() => rule.to_string(),
         Some(place) => format!("{place}: {seen}"),
-        None if rule.contains('#') || is_said => seen,
+        None if has_numbers(rule) || is_said => seen,
         None => format!("{rule}: {seen}"),
     })
 }
 
-/// The rule, unless it quotes the system: it then has `#` for each number, and may be cut off.
+/// The rule, unless it quotes the system: it then lacks the numbers, and may be cut off.
 pub fn title(violation: &Violation) -> String {
-    let is_quotation = violation.rule.contains('#') || violation.invariant == no_panic::NAME;
+    let is_quotation = has_numbers(&violation.rule) || violation.invariant == no_panic::NAME;
     if is_quotation { headline(violation) } else { printable(&violation.rule) }
+}
+
+fn has_numbers(rule: &str) -> bool {
+    number_classes::without(rule).contains('#')
 }
 
 fn words(text: &str) -> impl Iterator<Item = &str> {

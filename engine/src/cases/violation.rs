@@ -6,8 +6,8 @@ use std::fmt;
 use std::str::FromStr;
 
 use serde::{Deserialize, Serialize};
-use sim::invariants::diagnosis;
 use sim::invariants::process::no_panic;
+use sim::invariants::{diagnosis, number_classes};
 use sim::{ReplicaSet, Time};
 
 use crate::migrate::{causes, revision};
@@ -59,15 +59,16 @@ impl Violation {
         {
             return true;
         }
+        let rule = &*number_classes::as_in(violation.rule, &self.rule);
         if !sim::invariants::has_panics(&self.invariant) {
             // Earlier releases stored no diagnosis.
-            return [violation.rule, diagnosis::split(violation.rule).0].contains(&&*self.rule);
+            return [rule, diagnosis::split(rule).0].contains(&&*self.rule);
         }
         // Without a place, only the words tell one panic from another.
         if [&*self.rule, violation.rule].contains(&no_panic::ANY) {
             return no_panic::message(&self.seen) == no_panic::message(&violation.seen);
         }
-        no_panic::is_same(&self.rule, violation.rule)
+        no_panic::is_same(&self.rule, rule)
     }
 }
 

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use scenarios::{Scenario, ending};
+use sim::recovery::deadline::{CAME_BACK, DEADLINE_WAS};
 use sim::{Case, RunOptions, Verdict, Violation};
 
 use crate::cases::cause::Cause;
@@ -14,8 +15,12 @@ use crate::stored::known::Known;
 use crate::systems::{Engine, described};
 use sim::Outcome;
 
-/// A stall that has persisted so often in a library is believed from then on. For servers, once is enough.
+/// A stall that has persisted so often in a library is believed from then on.
 const CONFIRMATIONS: u8 = 3;
+
+/// What a longer run adds to the words of a stall of servers.
+const LATE: &str = "the system came back later, so raise `recovery` if that is in time; ";
+const NEVER: &str = "a much longer wait did not help; ";
 
 /// Runs the cases of one system, under its list of known causes.
 pub(crate) struct Executor {
@@ -46,6 +51,7 @@ impl Job {
     pub(crate) fn drawn(scenario: &Scenario, mut case: Case, origin: Origin) -> Job {
         case.tests_failover = ending::tests_failover(scenario, &case);
         case.servers.symptoms = described::symptoms(scenario, &case);
+        case.servers.setup_seed = described::setup_seed(scenario, &case);
         Job {
             case,
             options: RunOptions { confirms_stall: ending::confirms_stalls(scenario), ..RunOptions::PLAIN },
@@ -102,7 +108,9 @@ impl Executor {
             (outcome, is_stopped) = (self.engine.run(&case, options), false);
         }
         let mut result = self.result(&case, options, &outcome);
-        if matches!(result, RunResult::Violated(_))
+        if matches!(result, RunResult::Violated(_)) && self.engine.system().is_described() {
+            self.tell_late_from_never(&case, options, &mut outcome);
+        } else if matches!(result, RunResult::Violated(_))
             && let Some(slow) = self.recovery(&case, options, &outcome)
         {
             (case, options, outcome) = slow;
@@ -140,14 +148,35 @@ impl Executor {
         }
     }
 
-    /// If a run has ended in a new stall, repeats it with more time. Returns that run if the system recovers in it.
+    /// If servers have missed the default deadline in a new way, adds to the violation what a longer run shows.
+    fn tell_late_from_never(&mut self, case: &Case, options: RunOptions, outcome: &mut Outcome) {
+        let (system, cause) = (self.engine.system(), Cause::of(outcome));
+        let Verdict::Violated(violation) = &mut outcome.verdict else { return };
+        let is_stated = system.description().and_then(|it| it.roster()).is_some_and(|it| it.has_deadline);
+        let is_open = !is_stated && options.confirms_stall && !violation.seen.contains(CAME_BACK);
+        let deadline = violation.seen.find(DEADLINE_WAS).filter(|_| is_open);
+        let Some((at, cause)) = deadline.zip(cause).filter(|(_, it)| self.confirmed.insert(it.clone(), 1).is_none())
+        else {
+            return;
+        };
+        (self.on_suspicion)(true);
+        let other = self.engine_past_known.get_or_insert_with(|| Engine::without_coverage(system));
+        let later = other.run(case, RunOptions { waits_longer: true, ..options });
+        if other.has_passed() {
+            violation.seen.insert_str(at, LATE);
+        } else if Cause::of(&later) == Some(cause) {
+            violation.seen.insert_str(at, NEVER);
+        }
+    }
+
+    /// If a library has ended in a new stall, repeats the run with more time. Returns that run if the system recovers in it.
     fn recovery(&mut self, case: &Case, options: RunOptions, outcome: &Outcome) -> Option<(Case, RunOptions, Outcome)> {
         let Verdict::Violated(violation) = &outcome.verdict else { return None };
         let longer = patience::longer(&self.engine, case, violation).filter(|_| options.confirms_stall)?;
         let patient = RunOptions { waits_longer: true, ..options };
         let is_stall = patience::is_stall(&self.engine, violation);
         let confirmed = self.confirmed.entry(Cause::of(outcome)?).or_default();
-        if *confirmed >= if self.engine.system().is_described() { 1 } else { CONFIRMATIONS } {
+        if *confirmed >= CONFIRMATIONS {
             return None;
         }
         (self.on_suspicion)(true);
@@ -227,6 +256,15 @@ impl Run<'_> {
     pub(crate) fn holds_without_marks(&self) -> bool {
         matches!(self.result, RunResult::Held | RunResult::Undecided { cut_off: None, .. })
             && !self.engine.exercised().examined.is_empty()
+    }
+
+    /// The outcome as a single run gives it, without what a longer one has added.
+    pub(crate) fn plain_outcome(&self) -> Outcome {
+        let mut outcome = self.outcome.clone();
+        if let Verdict::Violated(violation) = &mut outcome.verdict {
+            violation.seen = violation.seen.replace(LATE, "").replace(NEVER, "");
+        }
+        outcome
     }
 
     pub(crate) fn violation(&self) -> Option<&Violation> {

@@ -17,6 +17,8 @@ use crate::systems::Engine;
 pub(crate) enum Fate {
     NotDrawn,
     NotDue,
+    /// No packet, call or thread met it.
+    Idle,
     Skipped(String),
     /// The liar was to falsify a field, and sent no message in which it could.
     Untold,
@@ -33,20 +35,22 @@ impl Fate {
         let mut in_order =
             case.actions.iter().zip(engine.outcomes().actions()).filter(|(it, _)| it.when == When::InOrder);
         let plays_no_rounds = in_order.next().is_some_and(|(_, outcome)| *outcome == ActionOutcome::NotDue);
-        let fates = case.actions.iter().zip(engine.outcomes().actions()).map(|(action, outcome)| {
-            match (outcome, &action.what) {
-                (ActionOutcome::NotDue, _) if plays_no_rounds && action.when == When::InOrder => {
-                    Fate::Skipped("`InOrder` is only for a library without a workload of its own".into())
+        let fates =
+            case.actions.iter().zip(engine.outcomes().actions()).enumerate().map(|(place, (action, outcome))| {
+                match (outcome, &action.what) {
+                    (ActionOutcome::NotDue, _) if plays_no_rounds && action.when == When::InOrder => {
+                        Fate::Skipped("`InOrder` is only for a library without a workload of its own".into())
+                    }
+                    (ActionOutcome::NotDue, _) => Fate::NotDue,
+                    (ActionOutcome::Skipped { why, .. }, _) => Fate::Skipped(format::skipped(*why).to_string()),
+                    (ActionOutcome::Done { .. }, ActionKind::Falsify(lie)) if is_untold(&lie.field) => Fate::Untold,
+                    (ActionOutcome::Done { .. }, what) if lacks_function(what) => {
+                        Fate::Skipped("no process with several threads has a function of that name".into())
+                    }
+                    (ActionOutcome::Done { .. }, what) if engine.exercised().is_idle(place, what) => Fate::Idle,
+                    (ActionOutcome::Done { .. }, _) => Fate::Done,
                 }
-                (ActionOutcome::NotDue, _) => Fate::NotDue,
-                (ActionOutcome::Skipped { why, .. }, _) => Fate::Skipped(format::skipped(*why).to_string()),
-                (ActionOutcome::Done { .. }, ActionKind::Falsify(lie)) if is_untold(&lie.field) => Fate::Untold,
-                (ActionOutcome::Done { .. }, what) if lacks_function(what) => {
-                    Fate::Skipped("no process with several threads has a function of that name".into())
-                }
-                (ActionOutcome::Done { .. }, _) => Fate::Done,
-            }
-        });
+            });
         fates.collect()
     }
 }
@@ -79,11 +83,11 @@ impl Fates {
         }
     }
 
-    /// Whether the runs did not test the file: an action failed whenever it was due, or no action was ever due. A single action
+    /// Whether the runs did not test the file: an action failed whenever it was due, or no action ever had an effect. A single action
     /// that is never due may wait for a step that only a broken system takes.
     pub(crate) fn leave_the_file_untested(&self) -> bool {
         self.0.values().any(|fate| matches!(fate, Fate::Skipped(_) | Fate::Untold))
-            || self.0.values().max() == Some(&Fate::NotDue)
+            || matches!(self.0.values().max(), Some(Fate::NotDue | Fate::Idle))
     }
 
     /// The line of each action that took place in no run, and why.
@@ -91,6 +95,7 @@ impl Fates {
         let why = |fate: &Fate| match fate {
             Fate::NotDrawn => Some("no case had it".to_string()),
             Fate::NotDue => Some("it was never due".to_string()),
+            Fate::Idle => Some("no packet, call or thread met it".to_string()),
             Fate::Skipped(why) => Some(format!("it was skipped, since {why}")),
             Fate::Untold => Some("the liar sent no message with that field; is its name misspelt?".to_string()),
             Fate::Done => None,

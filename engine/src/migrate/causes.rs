@@ -4,7 +4,7 @@ use scenarios::described::MASK;
 use scenarios::log_lines::{without_ids, without_operands};
 use scenarios::remarks::CRASH_IN;
 use sim::invariants::process::no_panic;
-use sim::invariants::{diagnosis, ignored};
+use sim::invariants::{diagnosis, ignored, number_classes};
 
 const FINAL: &str = "the final command ended with ";
 const STARTS: [&str; 3] = ["a node ended with ", "a sidecar ended with ", FINAL];
@@ -58,6 +58,11 @@ fn has_credentials(former: &str, rule: &str) -> bool {
 
 /// Whether a stored `invariant: rule` is a former name of this rule.
 pub(crate) fn covers(entry: &str, invariant: &str, rule: &str) -> bool {
+    // No former name has the class of a number.
+    number_classes::without(entry) == entry && covers_words(entry, invariant, &number_classes::without(rule))
+}
+
+fn covers_words(entry: &str, invariant: &str, rule: &str) -> bool {
     if let (Some((diagnosis::NAME, former)), Some(found)) = (entry.split_once(": "), diagnosis::split(rule).1) {
         return has_credentials(former, found)
             || without_function(rule).is_some_and(|it| ignored::covers(entry, invariant, it));
@@ -85,7 +90,7 @@ pub(crate) fn covers(entry: &str, invariant: &str, rule: &str) -> bool {
 pub(crate) fn former_rule(outcome: &sim::Outcome) -> Option<String> {
     let sim::Verdict::Violated(violation) = &outcome.verdict else { return None };
     if let Some((_, error)) = failed_test(violation.rule) {
-        return Some(error.into());
+        return Some(number_classes::without(error).into());
     }
     let words = || violation.seen.replacen("its last attempt ended with ", FINAL, 1);
     is_ending(violation.rule).then(|| no_panic::message(&words()))
@@ -94,10 +99,10 @@ pub(crate) fn former_rule(outcome: &sim::Outcome) -> Option<String> {
 /// The rule of a failed comparison with its values, as 0.6.0 had it. Only its id needs that.
 pub(crate) fn with_operands(violation: &sim::Violation) -> Option<String> {
     let (error, _) = violation.seen.split_once(" failed with `")?.1.rsplit_once('`')?;
-    let error = no_panic::rule_of_ending(&without_ids(error));
+    let error = no_panic::message(&without_ids(error));
     let of_test = failed_test(violation.rule).map(|(name, _)| format!("`{name}` failed with {}", error.trim_end()));
-    Some(of_test.unwrap_or_else(|| error.into()))
-        .filter(|it| it != violation.rule && without_operands(it) == violation.rule)
+    let rule = number_classes::without(violation.rule);
+    Some(of_test.unwrap_or(error)).filter(|it| *it != rule && without_operands(it) == rule)
 }
 
 #[cfg(test)]

@@ -8,7 +8,7 @@
 //! register the [`portable`] ones, as an instrumented library does with its own.
 
 use std::sync::atomic::Ordering::Relaxed;
-use std::sync::atomic::{AtomicBool, AtomicU8};
+use std::sync::atomic::{AtomicBool, AtomicU8, AtomicUsize};
 
 use sim::observers::coverage::MAP_SIZE;
 
@@ -47,6 +47,17 @@ pub fn publish(slots: &[u32]) {
         let counter = &counters.0[*slot as usize % COUNT];
         counter.store(counter.load(Relaxed) | 1 << (*slot as usize / COUNT), Relaxed);
     }
+}
+
+/// Reports a feature that no run has, and no other of some 300,000 calls. So libFuzzer keeps the input.
+pub fn publish_unique() {
+    /// One value of each class that libFuzzer tells apart, besides those of [`publish`].
+    const VALUES: [u8; 5] = [4, 8, 16, 32, 128];
+    static CALLS: AtomicUsize = AtomicUsize::new(0);
+    // After a crash, a merge goes on in a new process.
+    let number = CALLS.fetch_add(1, Relaxed).wrapping_add((std::process::id() as usize).wrapping_mul(COUNT - 1));
+    let counters = if IS_PORTABLE.load(Relaxed) { &PORTABLE } else { &EXTRA };
+    counters.0[number % COUNT].store(VALUES[number / COUNT % VALUES.len()], Relaxed);
 }
 
 #[cfg(test)]

@@ -84,6 +84,11 @@ pub(crate) fn is_of_tested(failure: &Failure) -> bool {
         && clusters.is_none_or(|(found_on, own)| found_on.id.is(&own))
 }
 
+/// Whether a search has saved its results in this folder.
+pub fn is_data_directory(folder: &Path) -> bool {
+    [FIRST, LOG].iter().any(|name| folder.join(name).is_file())
+}
+
 /// Whether a data directory says which system its own corpora are for.
 pub fn names_its_system(directory: &Path) -> bool {
     Owner::first(directory).is_some()

@@ -261,7 +261,10 @@ impl Known {
     /// The kinds of faults with which entries list a cause that a single run of servers has shown.
     pub(crate) fn needs_of(&self, cause: &Cause) -> impl Iterator<Item = Needs> {
         self.entries.iter().filter_map(|entry| match Needs::in_step(entry.step.as_deref()) {
-            None if named::is_id(&entry.rule) => Needs::all().find(|needs| cause.needing(*needs).id() == entry.rule),
+            None if named::is_id(&entry.rule) => {
+                let is_named = |needs: &Needs| named::names(&entry.rule, &cause.needing(*needs));
+                Needs::all().find(is_named).filter(|_| !named::names(&entry.rule, &cause.without_needs()))
+            }
             needs => needs.filter(|_| named::names(&entry.rule, cause)),
         })
     }

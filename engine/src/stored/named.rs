@@ -9,7 +9,7 @@ use scenarios::ScenarioType;
 use sim::Step;
 use sim::invariants::guarantees::HARDENING;
 use sim::invariants::process::property;
-use sim::invariants::{diagnosis, has_panics, is_absence};
+use sim::invariants::{diagnosis, has_panics, is_absence, number_classes};
 use sim::protocol::terms::stored_name;
 
 use crate::base::terminal::{DOUBTFUL, styled, tell};
@@ -163,6 +163,11 @@ pub fn names(text: &str, cause: &Cause) -> bool {
 
 /// Earlier releases made the id of a cause from fewer of its parts.
 fn has_id(cause: &Cause, id: &str) -> bool {
+    let general = Cause { rule: number_classes::without(&cause.rule).into(), ..cause.clone() };
+    [cause, &general].into_iter().any(|cause| has_id_of_a_part(cause, id))
+}
+
+fn has_id_of_a_part(cause: &Cause, id: &str) -> bool {
     let shown = cause.without_needs();
     let former = causes::without_function(&shown.rule).map(|rule| Cause { rule: rule.into(), ..shown.clone() });
     [cause, &shown, &shown.symptom()].into_iter().chain(&former).any(|it| it.id() == id)

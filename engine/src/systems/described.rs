@@ -79,6 +79,13 @@ pub(crate) fn symptoms(scenario: &Scenario, case: &sim::Case) -> Symptoms {
     drawn.iter().map(|(symptom, _)| symptom).filter(applies).collect()
 }
 
+/// The seed of a case's set-up. A scenario file may count on the leader that the first one elects.
+pub(crate) fn setup_seed(scenario: &Scenario, case: &sim::Case) -> u8 {
+    let system = (scenario.file.is_none() && scenario.has_layout()).then(|| SystemEntry::find(&case.system).ok());
+    let seeds = system.flatten().and_then(SystemEntry::description).map_or(1, Description::setup_seeds);
+    scenarios::Draw::new(case.seed, "set-up").below(seeds.into()) as u8
+}
+
 /// Refuses the scenario of a file that is written for another first leader than the system's.
 pub fn check_first_leader(system: &SystemEntry, scenario: &Scenario) -> Result<(), Error> {
     let Some(file) = &scenario.file else { return Ok(()) };

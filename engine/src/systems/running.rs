@@ -50,6 +50,7 @@ pub struct Engine {
     simulated: u64,
     /// How many faults it injected. Branches and the end of the faults are actions, but no faults.
     faults: u64,
+    idle_faults: u64,
     has_passed: bool,
     /// What the runs of a search report about the functions of servers.
     entered: Option<Receiver<Entered>>,
@@ -78,6 +79,7 @@ impl Engine {
             runner: runner(),
             simulated: 0,
             faults: 0,
+            idle_faults: 0,
             has_passed: false,
             entered: None,
             #[cfg(vopr_edges)]
@@ -164,8 +166,13 @@ impl Engine {
             !matches!(action.what, ActionKind::Branch { .. } | ActionKind::Heal)
                 && !matches!(action.what.fault(), Fault::Burst | Fault::DuplicateRequest)
         };
-        self.faults =
-            done.filter(|(action, fate)| is_fault(action) && matches!(fate, ActionOutcome::Done { .. })).count() as u64;
+        let done =
+            done.enumerate().filter(|(_, (it, fate))| is_fault(it) && matches!(fate, ActionOutcome::Done { .. }));
+        let (mut faults, mut idle_faults) = (0, 0);
+        for (place, (action, _)) in done {
+            *if self.exercised().is_idle(place, &action.what) { &mut idle_faults } else { &mut faults } += 1;
+        }
+        (self.faults, self.idle_faults) = (faults, idle_faults);
         self.has_passed = !matches!(outcome.verdict, Verdict::Violated(_)) && self.cut_off().is_none();
         ENDED.fetch_add(1, Ordering::Relaxed);
         outcome
@@ -237,8 +244,9 @@ impl Engine {
         self.has_passed
     }
 
-    pub(crate) fn faults(&self) -> u64 {
-        self.faults
+    /// How many faults of the last run had an effect, and how many had none.
+    pub(crate) fn faults(&self) -> (u64, u64) {
+        (self.faults, self.idle_faults)
     }
 
     /// How many events the last run simulated: all but those before the snapshot that it continued from.

@@ -9,9 +9,10 @@ use sim::world::traffic::give_up_preempted;
 use sim::{Observation, ReplicaSet, Time};
 
 use super::deployment::Run;
-use super::invariants;
 use super::node::{Ended, Purpose};
+use super::operator::has_succeeded;
 use super::replica::{Chore, Servers, World};
+use super::{invariants, statements};
 use crate::kernel::Halt;
 
 /// The times here are in the world's time. A server or a driver that has ended stays away for this long.
@@ -63,6 +64,9 @@ impl Servers {
     fn begin_checks(&mut self, env: &World<'_>) {
         let keys = &self.site.cluster.keys;
         let Run { test, window, .. } = *self.site.run();
+        for (name, _) in &self.site.cluster.admin.custom {
+            self.site.run().list(statements::remark(&has_succeeded(name)), false);
+        }
         if !self.is_last() {
             return;
         } else if keys.templates.is_some() {
@@ -131,7 +135,8 @@ impl Servers {
         match chore {
             Chore::Restart if stays_dead(env) => self.site.run().lasting.held_restarts.insert(self.id),
             Chore::Restart => self.start_servers(env)?,
-            Chore::Thaw | Chore::Attend | Chore::Remount | Chore::OperatorStep => {}
+            Chore::Thaw | Chore::Attend | Chore::OperatorStep => {}
+            Chore::Remount => self.remount(env),
             Chore::EndGrace => self.end_grace(env),
             Chore::Operate => self.operate(env)?,
             Chore::HoldPlan => self.hold_plan_for_step(env),
@@ -164,7 +169,7 @@ impl Servers {
 
     pub(super) fn start_servers(&mut self, env: &mut World<'_>) -> Result<(), String> {
         self.end_grace(env);
-        self.has_failed_call = false;
+        self.failed_call_at = None;
         if self.node.server(0).is_none() {
             self.note_restart(env);
         } else {

@@ -100,6 +100,8 @@ pub(super) struct Run {
     pub lasting: super::lasting::Lasting,
     /// For each machine, how often it has crashed, and whether its next crash leaves the page cache.
     pub crashes: [(u64, bool); REPLICAS_MAX],
+    /// For each machine, the world's time at which it last served a client, or stated a check.
+    pub served_at: [Time; REPLICAS_MAX],
     /// For each machine, how often its servers were killed while it kept running.
     pub kills: [u64; REPLICAS_MAX],
     /// Whether a power failure has dropped something that ext4 would have kept.
@@ -216,6 +218,7 @@ impl Site {
     /// A cluster for the timing of a failover. The runs begin from a copy of it, so they need no set-up of their own.
     pub(super) fn set_up_for_timing(&self, size: (u8, u8)) -> Result<Setup, String> {
         self.shared.setup_end.set(None);
+        self.shared.setup_seed.set(0);
         let mut setup = self.originals.borrow_mut().set_up(&self.shared, size, self.calls.is_some())?;
         // No run could return to a function that only the timing has entered.
         setup.stage.nodes.iter_mut().for_each(|node| node.machine.function_entries().survey = None);
@@ -322,6 +325,7 @@ impl Deployment for Site {
         let speed = Time::from(self.speed_of(case));
         let mut run = Run { seed: case.seed, machines, speed, has_kills, only_kills, ..Run::default() };
         run.nodes = nodes.clone().unwrap_or(1);
+        self.shared.setup_seed.set(case.servers.setup_seed);
         self.ready.replace(nodes.and(self.plan_phases(case, &mut run)).err().map(Err));
         let (nodes, test) = (run.nodes, run.test);
         (run.operator.insists, run.delay_max) = (self.is_trial, config.network.delay_max);

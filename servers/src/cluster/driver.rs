@@ -186,8 +186,7 @@ impl Servers {
     }
 
     fn is_violation_of_driver(&self, env: &World<'_>, ended: &Ended) -> bool {
-        let (keys, now) = (&self.site.cluster.keys, self.now(env));
-        if keys.driver_may_fail {
+        if self.site.cluster.keys.driver_may_fail {
             return false;
         }
         let has_asserted = ended.failed_assertion().is_some() || ended.has_aborted();
@@ -198,12 +197,7 @@ impl Servers {
         if ended.how == Exit::Stopped || ended.has_succeeded() || self.site.is_trial || !self.site.run().has_phases {
             return has_asserted;
         }
-        let Some(failure) = self.unexpected(ended, now) else { return false };
-        // The reason of a program that exits without a word is unknown.
-        let has_words =
-            ended.printed.error(now).or(ended.printed.last_words(now)).is_some() || failure.error().starts_with("FAIL");
-        let is_explained = faults_so_far(env) > 0 && failure.may_be_of_fault(ended.follows_failed_call);
-        keys.expected_errors.is_some() || has_asserted || has_words && !is_explained
+        self.unexpected(env, ended).is_some()
     }
 
     /// Counts this run under a sentence in the summary of the command.

@@ -7,8 +7,9 @@ use sim::base::time::SECOND;
 use sim::base::words::time;
 use sim::{ReplicaSet, Time};
 
-use super::file::{Cluster, DRY_RUNS, DryRun, Habits, SetupEnd, Work};
+use super::file::{Cluster, DRY_RUNS, DryRun, Habits, SetupEnd, Stepping, Work};
 use super::node::{Event, Purpose};
+use super::recovery::signs::Shown;
 use super::setup::{Answer, RETRY, Setup};
 use super::shared::Shared;
 use crate::process::Pinned;
@@ -23,6 +24,8 @@ const REHEARSED_STEPS: usize = 64;
 /// The length of the shortest long dry run, and how often the limit on its moments is doubled with it.
 const DRY_RUN_MIN: Time = 30 * SECOND;
 const DOUBLINGS_MAX: usize = 3;
+/// The length of the short dry run, and its most moments. What happens every five seconds recurs in it.
+const SHORT: (Time, u64) = (18 * SECOND, 2_000);
 /// A check that comes so long after the servers have gone does not rest on their answers.
 const AFTERMATH: Time = SECOND;
 
@@ -204,9 +207,9 @@ fn end_before_driver(cluster: &'static Cluster) -> Result<SetupEnd, String> {
     Ok(SetupEnd { of_driver: false, ..of(cluster, true)?.setup_end })
 }
 
-/// Whether the test passes a second time on the same cluster.
+/// Whether the test passes a second time on the same cluster, and all stated checks hold.
 pub(super) fn is_repeatable(cluster: &'static Cluster) -> bool {
-    repetition(cluster).is_some()
+    repetition(cluster).is_some_and(|it| !it.has_broken_check)
 }
 
 /// What a test does that second time, if it passes. For a driver with steps: what it does when none is left.
@@ -218,7 +221,9 @@ pub(super) fn repetition(cluster: &'static Cluster) -> Option<Work> {
         setup.start_driver().ok()?;
         let steps = InputStep::drawn(1, if cluster.keys.is_test { REHEARSED_STEPS } else { 0 });
         let has_passed = finish_test(&mut setup, Some(steps)).ok()?;
-        has_passed.then(|| Work { depth: deepest(&setup.seen.answers, cluster.usual_nodes()), ..last_work(&setup) })
+        let has_broken_check = setup.stage.nodes.iter().any(|node| node.work().has_broken_check);
+        let depth = deepest(&setup.seen.answers, cluster.usual_nodes());
+        has_passed.then(|| Work { depth, has_broken_check, ..last_work(&setup) })
     };
     cluster.dry_runs.repetition.get_or_init(|| twice().ok_or(())).ok()
 }
@@ -231,10 +236,48 @@ fn deepest(answers: &[Answer], client: u8) -> u8 {
     answers.iter().filter(|it| it.client == client).map(|it| it.depth).max().unwrap_or(0)
 }
 
-/// What the machines still do well after this time, if there are no faults.
-pub(super) fn habits(cluster: &'static Cluster, until: Time) -> Habits {
+/// How a node that takes steps states its checks, if it comes to its end.
+pub(super) fn stepping(cluster: &'static Cluster, id: u8) -> Option<Stepping> {
+    let twice = || {
+        let _pinned = Pinned::anywhere();
+        let mut setup = set_up_servers(cluster, Some(end_before_driver(cluster).ok()?)).ok()?;
+        let gap = take_steps(&mut setup, id, InputStep::drawn(0, REHEARSED_STEPS))?;
+        setup.stage.node(id).begin_work();
+        setup.stage.node(id).start_servers().ok()?;
+        take_steps(&mut setup, id, Vec::new())?;
+        Some(Stepping { gap, checks_after_restart: setup.stage.node(id).work().checks > 0 })
+    };
+    *cluster.dry_runs.stepping[usize::from(id)].get_or_init(twice)
+}
+
+/// Gives a node these steps until it ends. Returns the most of them in a row that it has taken without a check.
+fn take_steps(setup: &mut Setup, id: u8, mut steps: Vec<InputStep>) -> Option<u32> {
+    let (limit, mut checks, mut gap, mut longest) = (setup.stage.now + TEST_MAX, 0, 0, 0);
+    for _ in 0..STEPS_MAX {
+        // For a set-up, the end of a server is an error.
+        let has_ended = setup.step(limit).is_err();
+        let node = setup.stage.node(id);
+        if std::mem::replace(&mut checks, node.work().checks) < checks {
+            gap = 0;
+        }
+        longest = longest.max(gap);
+        if has_ended || node.server(0).is_none() {
+            return steps.is_empty().then_some(longest);
+        } else if let Some(process) = node.machine.wants_step() {
+            node.give_step(process, steps.pop().as_ref().map_or(&[], |step| &step.bytes));
+            gap += 1;
+        }
+    }
+    None
+}
+
+/// What the machines still do well after this time, if there are no faults. Without a time: what they do at first.
+pub(super) fn habits(cluster: &'static Cluster, until: Option<Time>) -> &'static Habits {
+    let Some(until) = until else {
+        return cluster.dry_runs.first_habits.get_or_init(|| watch(cluster, None).unwrap_or_default());
+    };
     let of_level =
-        |level: usize| *cluster.dry_runs.habits[level].get_or_init(|| watch(cluster, level).unwrap_or_default());
+        |level: usize| cluster.dry_runs.habits[level].get_or_init(|| watch(cluster, Some(level)).unwrap_or_default());
     let is_long_enough = |level: &usize| DRY_RUN_MIN << level >= until * 3 / 2 + DRY_RUN_MIN / 2;
     let level = (0..DRY_RUNS).find(is_long_enough).unwrap_or(DRY_RUNS - 1);
     let habits = of_level(level);
@@ -243,19 +286,23 @@ pub(super) fn habits(cluster: &'static Cluster, until: Time) -> Habits {
     if is_cut_short { of_level(level.max(DOUBLINGS_MAX)) } else { habits }
 }
 
-fn watch(cluster: &'static Cluster, level: usize) -> Result<Habits, String> {
+/// Makes the long dry run of this level, or else the short one. That leaves out a test, which does not go on for good.
+fn watch(cluster: &'static Cluster, level: Option<usize>) -> Result<Habits, String> {
     let _pinned = Pinned::anywhere();
     let end = (!cluster.keys.has_clients()).then(|| end_before_driver(cluster)).transpose()?;
     let mut setup = set_up_servers(cluster, end)?;
-    if cluster.keys.driver.is_some() {
+    setup.seen.signs = Some(Shown::default());
+    if cluster.keys.driver.is_some() && (level.is_some() || !cluster.keys.is_test) {
         // A driver that gives up at its first refusal has to show what it does otherwise.
         let limit = setup.stage.now + SECOND;
         drive(&mut setup, (limit, STEPS_MAX), |_| false);
         setup.start_driver()?;
     }
-    let (begin, steps_max) = (setup.stage.now, STEPS_MAX << level.min(DOUBLINGS_MAX));
-    drive(&mut setup, (begin + (DRY_RUN_MIN << level), steps_max), |_| false);
+    let (span, steps_max) = level.map_or(SHORT, |level| (DRY_RUN_MIN << level, STEPS_MAX << level.min(DOUBLINGS_MAX)));
+    let begin = setup.stage.now;
+    drive(&mut setup, (begin + span, steps_max), |_| false);
     let duration = setup.stage.now - begin;
+    let watched = [if level.is_some() { begin + duration * 2 / 5 } else { begin }, begin + duration];
     let since = |times: [Time; REPLICAS_MAX], at: Time| {
         ReplicaSet((0..).zip(times).map(|(id, it)| u8::from(it > at) << id).sum())
     };
@@ -274,8 +321,9 @@ fn watch(cluster: &'static Cluster, level: usize) -> Result<Habits, String> {
         exits: since(setup.seen.last_exits, late),
         ports: ports_of(&setup),
         depths: std::array::from_fn(usual_depth),
+        signs: setup.seen.signs.take().unwrap_or_default().usual(watched, cluster.recovery()),
     };
-    if habits.checking.iter().any(|id| habits.depths[id.index()] > 1) {
+    if level.is_some() && habits.checking.iter().any(|id| habits.depths[id.index()] > 1) {
         let gone = setup.stage.now;
         for answer in answers {
             setup.stage.node(answer.server).kill_servers();

@@ -3,7 +3,7 @@
 
 use std::collections::VecDeque;
 
-use scenarios::log_lines::{error_in, without_ids};
+use scenarios::log_lines::{error_in, signature};
 use sim::Time;
 use sim::base::time::{MILLISECOND, SECOND};
 use sim::invariants::process::no_panic;
@@ -16,13 +16,16 @@ pub(super) const LINE_MAX: usize = 300;
 /// An error that a process has survived for this long is not why it ends.
 const SURVIVED: Time = 2 * SECOND;
 
+/// Lines that are printed within this time belong together.
+const OUTBURST: Time = 100 * MILLISECOND;
+
 /// How Python and Java, asyncio, and Ruby announce an exception that has ended a thread or a task.
 const THREAD_DIED: [&str; 3] =
     ["Exception in thread ", "Task exception was never retrieved", "terminated with exception"];
 
 /// The rule that these words name. One bug has one rule, whichever ids its message has.
 pub(super) fn rule_of(words: &str) -> &'static str {
-    no_panic::rule_of_ending(&without_ids(words))
+    no_panic::kept(signature(words))
 }
 
 /// How surely a line names the cause. A server often logs several errors on its way out.
@@ -49,6 +52,7 @@ enum Expected {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Printed {
     lines: VecDeque<String>,
+    times: VecDeque<Time>,
     expected: Expected,
     error: Option<(Certainty, Time, String)>,
     /// The last error of its log that says more than that the process ends.
@@ -96,7 +100,9 @@ impl Printed {
         }
         if self.lines.len() == LINES {
             self.lines.pop_front();
+            self.times.pop_front();
         }
+        self.times.push_back(now);
         self.lines.push_back(line.chars().take(LINE_MAX).collect());
         report
     }
@@ -115,6 +121,14 @@ impl Printed {
     pub(super) fn logged_error(&self, now: Time) -> Option<&str> {
         let (at, logged) = self.logged.as_ref().filter(|_| self.error(now).is_none_or(only_says_exit))?;
         (now < at + SURVIVED).then_some(logged)
+    }
+
+    /// All that may say why the process ends now: its error, or else the error of its log and its last lines.
+    pub(super) fn last_sayings(&self, now: Time) -> impl Iterator<Item = &str> {
+        let is_open = self.error(now).is_none_or(|error| !error.to_ascii_lowercase().contains("assert"));
+        let lines = self.lines.iter().filter(move |_| is_open && now < self.last_line_at + SURVIVED);
+        let recent = lines.zip(&self.times).filter(move |(_, at)| self.last_line_at < **at + OUTBURST);
+        [self.error(now), self.logged_error(now)].into_iter().flatten().chain(recent.map(|(line, _)| &**line))
     }
 
     /// The memory fault that the process has just reported.

@@ -59,16 +59,18 @@ impl Ended {
 impl Servers {
     /// The first failure of a command that faults do not explain. No fixture has to survive faults, and the tests behind
     /// a failed one may meet what it has left.
-    pub(super) fn unexpected(&self, ended: &Ended, now: Time) -> Option<Failure> {
-        let expected = self.site.cluster.keys.expected_errors.as_ref();
-        let failures = ended.failures(now).into_iter().take_while(|it| !it.is_excused_fixture(ended.has_failed_call));
-        let is_expected = |it: &Failure| {
-            expected.is_some_and(|expected| match it.stated() {
-                Some(texts) => texts.into_iter().any(|text| expected.has_assertion(text)),
-                None => it.is(|error| expected.has(error)),
-            })
+    pub(super) fn unexpected(&self, env: &World<'_>, ended: &Ended) -> Option<Failure> {
+        let is_expected = |it: &Failure| match (&self.site.cluster.keys.expected_errors, it.stated()) {
+            (Some(expected), Some(texts)) => texts.into_iter().any(|text| expected.has_assertion(text)),
+            (Some(expected), None) => it.is(|error| expected.has(error)),
+            (None, Some(_)) => false,
+            (None, None) if faults_so_far(env) == 0 || ended.has_aborted() => false,
+            (None, None) if ended.failed_assertion().is_some() => it.is_refusal(),
+            (None, None) => it.may_be_of_fault(ended.follows_failed_call),
         };
         let abort = ended.has_aborted().then(|| Failure::of(ended.how.to_string()));
+        let failures = ended.failures(self.now(env)).into_iter();
+        let failures = failures.take_while(|it| !it.is_excused_fixture(ended.has_failed_call));
         abort.into_iter().chain(failures).find(|it| !is_expected(it))
     }
 
@@ -109,7 +111,7 @@ impl Servers {
         let now = self.now(env);
         self.site.run().sanitizer_reports.remove(&self.id);
         let has_phases = self.site.run().has_phases;
-        let failure = self.unexpected(ended, now).filter(|_| has_phases);
+        let failure = self.unexpected(env, ended).filter(|_| has_phases);
         let is_of_driver = !self.site.cluster.keys.has_test();
         let of_thread = self.error_of_thread(env, ended).filter(|_| has_phases && is_of_driver);
         // A driver's error may be one that a server has sent as an answer.

@@ -14,6 +14,7 @@ use super::ending::rule_of;
 use super::invariants::words_of_exit;
 use super::memory_reports::MemoryReport;
 use super::node::{Ended, Exit};
+use super::refusals::names_failed_call;
 use super::replica::{Chore, Servers, World};
 use super::{sanitizer_reports, statements};
 use crate::kernel::{Crash, Ending};
@@ -22,6 +23,8 @@ use crate::kernel::{Crash, Ending};
 const RULE_BYTES_MAX: usize = 256;
 /// The least time between two measurements of a node's memory, in the world's time.
 const MEMORY_EVERY: Time = 50 * MILLISECOND;
+/// Other threads may serve for so long while a server gives up, on its own clock.
+const WINDING_DOWN: Time = 200 * MILLISECOND;
 const RESTARTS: &str = "`restarts = true`";
 
 /// What nothing excuses in the output of real processes: a sanitizer's report, or the memory fault of a server that has
@@ -37,7 +40,7 @@ pub(super) fn inexcusable(lines: &[String], status: Option<i32>) -> Option<Strin
 }
 
 impl Servers {
-    /// A server that ends by itself is a finding, unless the disk has failed a call since it started, its files are damaged, it is
+    /// A server that ends by itself is a finding, unless a failed call of the disk explains that, its files are damaged, it is
     /// being removed or stopped, or the file says `restarts = true`. None of that excuses a memory fault.
     pub(super) fn server_ended(&mut self, env: &mut World<'_>, position: usize, ended: &Ended) {
         let run = self.site.run();
@@ -47,7 +50,7 @@ impl Servers {
         let subject = if position == 0 { "node" } else { "sidecar" };
         let excuses = [
             (is_leaving, "the order to stop"),
-            (self.has_failed_call, "a failed disk call"),
+            (self.follows_failed_call(env, ended), "a failed disk call"),
             (is_damaged, "damaged files"),
             (self.site.cluster.keys.restarts, RESTARTS),
         ];
@@ -73,12 +76,21 @@ impl Servers {
             }
         }
         self.print(env, &format!("vopr: the {subject} ended with {}", ended.how));
-        if is_damaged && !self.has_failed_call {
+        if is_damaged && self.failed_call_at.is_none() {
             // It would find the same files again.
             self.site.run().damage.stopped.insert(self.id);
         } else if !is_leaving {
             self.schedule(env, Chore::Restart, AWAY);
         }
+    }
+
+    /// Whether the disk has failed a call, and the server has not got over that, or names such an error as it ends.
+    fn follows_failed_call(&self, env: &World<'_>, ended: &Ended) -> bool {
+        let run = self.site.run();
+        let has_served = |failed_at| run.served_at[self.id.index()] > failed_at + WINDING_DOWN / run.speed;
+        let is_recent = self.failed_call_at.map(|at| !has_served(at));
+        drop(run);
+        is_recent.is_some_and(|is_recent| is_recent || ended.printed.last_sayings(self.now(env)).any(names_failed_call))
     }
 
     /// Whether a memory fault has ended the server, and the function that has crashed.

@@ -40,7 +40,7 @@ static HEADING: LazyLock<Regex> = LazyLock::new(|| {
 static ERROR: LazyLock<Regex> = LazyLock::new(|| {
     any_of(&[
         r"^(?:E  |Caused by:)?\s*(?:Uncaught )?((?:[\w.:$]*(?:Error|Exception|Failure)|Errno::\w+)(?: \[\w+\])?: .+)$",
-        r"^E\s+(assert .+|[\w.]*(?:Error|Exception)|\w+\.[\w.]+: .+)$",
+        r"^E\s+(assert .+|Failed: .+|[\w.]*(?:Error|Exception)|\w+\.[\w.]+: .+)$",
         r"^\s+\w+_test\.go:\d+: (.+)$",
         r#"^\s+(?:error|message): ['"](.+)['"],?$"#,
         r"^\s*#\s+((?:got|died): .+)$",
@@ -51,7 +51,10 @@ static ERROR: LazyLock<Regex> = LazyLock::new(|| {
 
 /// The names and the frames of fixtures.
 static FIXTURE: LazyLock<Regex> = LazyLock::new(|| {
-    any_of(&[r#"\b(?:before|after)(?: ?[eE]ach| all)?(?:\.always)?"? hook"#, r", in (?:setUp|tearDown)\w*$"])
+    any_of(&[
+        r#"\b(?:before|after)(?: ?[eE]ach| all)?(?:\.always)?"? hook"#,
+        r", in (?:setUp|tearDown)\w*$|^_+ ERROR at ",
+    ])
 });
 /// AVA lists its failed tests so, and later heads each report with the bare name.
 const LISTED: &str = "  ✘ [fail]: ";
@@ -124,6 +127,11 @@ impl Failure {
         self.assertion().is_none() && (self.follows_failed_call.unwrap_or(follows_failed_call) || self.is(is_refusal))
     }
 
+    /// The same for a panic, which is how Rust and Go fail assertions. Only its words can tell.
+    pub(super) fn is_refusal(&self) -> bool {
+        self.assertion().is_none() && self.is(is_refusal)
+    }
+
     /// Whether it is that of a fixture which need not survive faults. An assertion counts only after a failed call.
     pub(super) fn is_excused_fixture(&self, has_failed_call: bool) -> bool {
         let is_explained = self.follows_failed_call.unwrap_or(has_failed_call && !self.is_of_clean_up);
@@ -132,7 +140,8 @@ impl Failure {
 
     fn note_fixture(&mut self, text: &str) {
         if FIXTURE.is_match(text) {
-            (self.is_of_fixture, self.is_of_clean_up) = (true, text.contains("after") || text.contains("tearDown"));
+            (self.is_of_fixture, self.is_of_clean_up) =
+                (true, ["after", "tearDown", "teardown"].iter().any(|it| text.contains(it)));
         }
     }
 
@@ -229,7 +238,10 @@ impl Failures {
             self.loose.clear();
         } else if let Some(name) = group(&HEADING, line) {
             self.begin_report(name.trim(), text.starts_with("--- FAIL"));
-            self.printed.last_mut().into_iter().for_each(|it| it.is_of_perl = text.starts_with("#   Failed test"));
+            if let Some(last) = self.printed.last_mut() {
+                last.is_of_perl = text.starts_with("#   Failed test");
+                last.note_fixture(line);
+            }
         } else if let Some(error) = group(&ERROR, line) {
             self.is_chained |= text.starts_with("Caused by:");
             self.add_error(error);

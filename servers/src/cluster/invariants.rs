@@ -67,7 +67,8 @@ pub(super) fn words_of_exit(
     let error = ended.printed.error(now);
     let how = error.map_or_else(|| ended.how.to_string(), |error| format!("{}: {error}", ended.how));
     let [words, seen] = subjects.map(|subject| format!("{subject} ended with {how}"));
-    let rule = if is_listed(env, invariant, &words) { no_panic::rule_of_ending(&words) } else { rule_of(&words) };
+    let rule =
+        if is_listed(env, invariant, &words) { no_panic::kept(no_panic::message(&words)) } else { rule_of(&words) };
     // A process does not announce a signal such as `SIGSEGV`, so an error before that is chance.
     let is_deliberate = matches!(ended.how, Exit::Own(Ending::Exited(_) | Ending::Signaled(libc::SIGABRT)));
     match (ended.printed.logged_error(now).filter(|_| is_deliberate), ended.printed.last_line()) {

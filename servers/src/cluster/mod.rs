@@ -11,7 +11,7 @@
 //! | `orders`, `visits` | the named actions that a machine carries out, and the sites that its servers come to |
 //! | `driver`, `test_command`, `final_command`, `composer`, `template_commands` | the user's own driver, test or templates |
 //! | `assertion`, `failures`, `errors`, `calls`, `refusals`, `hang` | how these fail, and whether faults explain that |
-//! | `signals`, `dry_run`, `window`, `work` | the end of their set-up, what they do without faults, and when the faults come |
+//! | `signals`, `dry_run`, `window`, `work`, `exchange` | the end of their set-up, what they do without faults, and when the faults come |
 //! | `recovery`, `recovering` | what the cluster has to show after the faults, and how the machines tell that |
 //! | `stepping` | the steps of the case, from which processes make their operations |
 //! | `wire`, `last_words` | messages and logged errors, for people |
@@ -30,6 +30,7 @@ mod driver;
 mod dry_run;
 mod ending;
 mod errors;
+mod exchange;
 mod exits;
 mod facts;
 mod failures;
@@ -117,6 +118,9 @@ impl Description for Cluster {
     }
     fn try_out(&'static self) -> Result<(), String> {
         if trial::has_dry_run(self) { Ok(()) } else { trial::try_out(self) }
+    }
+    fn setup_seeds(&'static self) -> u8 {
+        ready::setup_seeds(self)
     }
     fn measured(&self) -> Vec<u8> {
         self.dry_runs.encoded()

@@ -12,6 +12,7 @@ use super::assertion::Assertions;
 use super::calls::LastCalls;
 use super::client::{Client, Said};
 use super::ending::{Printed, Report};
+use super::exchange::Exchange;
 use super::failures;
 use super::file::{ANTITHESIS_VARIABLE, Cluster, Command, Place, Work};
 use super::maelstrom::{Endpoint, Routed};
@@ -20,7 +21,7 @@ use super::signals::{self, SHARED_OUTPUT, Signal};
 use super::statements::Statement;
 use super::work::{SKIPPED, skipped_in};
 use crate::kernel::{Effect, Ending, Halt, Id, Machine, TEMPORARY, Waiting, prepare};
-use crate::model::calls::CallNews;
+use crate::model::calls::{CallNews, News};
 use crate::model::files::{Content, Files};
 use crate::model::network::Packet;
 use crate::root::names_of;
@@ -173,6 +174,8 @@ pub(super) enum Event {
     Signal(Signal),
     /// Something has happened to a call to this machine.
     Call(u8, CallNews),
+    /// That machine, which has another role, has answered a request.
+    Served(u8, Exchange),
     /// The reply to the request with this ticket.
     Reply(u64, Value),
     /// A node of Maelstrom's protocol has printed this line, which is no message.
@@ -480,7 +483,9 @@ impl Node {
         let Process { job, command, printed, failures, steps, errors_of_threads, .. } = process;
         let follows_failed_call = match printed.error(self.now) {
             Some(_) => process.error_follows_failed_call,
-            None => process.line_follows_failed_call || self.has_call_failed(),
+            None => {
+                process.line_follows_failed_call && printed.last_words(self.now).is_some() || self.has_call_failed()
+            }
         };
         let (assertions, has_failed_call) = (failures.into(), self.work.failed != 0);
         (
@@ -494,15 +499,27 @@ impl Node {
         self.calls.have_failed(self.now) || self.calls.server.is_some_and(|id| self.troubled.has(ReplicaId(id)))
     }
 
-    /// A workload knows by itself what became of its calls.
+    /// A workload knows by itself what became of its calls, so then only those between roles are of interest.
     fn take_calls(&mut self, events: &mut Vec<Event>) {
         let role = |id| self.cluster.role_of_machine(id, self.place.nodes);
-        for (server, news) in self.machine.take_calls().into_iter().filter(|_| !self.cluster.keys.has_clients()) {
-            if role(server) != role(self.place.id) {
-                self.calls.note(server, news, self.now);
+        for (server, news) in self.machine.take_calls() {
+            let is_of_other_role = role(server) != role(self.place.id);
+            match news {
+                _ if !is_of_other_role && self.cluster.keys.has_clients() => {}
+                News::Call(news) => {
+                    if is_of_other_role {
+                        self.calls.note(server, news, self.now);
+                    }
+                    self.work.note_call(server, news);
+                    events.push(Event::Call(server, news));
+                }
+                News::Exchange { request, reply } if is_of_other_role => {
+                    let exchange = Exchange::of(&self.machine.text(&request), reply.map(|it| self.machine.text(&it)));
+                    self.work.note_exchange(&exchange);
+                    events.extend(exchange.reply.is_some().then_some(Event::Served(server, exchange)));
+                }
+                News::Exchange { .. } => {}
             }
-            self.work.note_call(server, news);
-            events.push(Event::Call(server, news));
         }
     }
 

@@ -15,7 +15,7 @@ use super::file::Command;
 use super::invariants::report_rewind;
 use super::leader::Leader;
 use super::node::{Disk, Ended, Exit, Purpose, Version};
-use super::operator::{Duty, OperatorStep, Task};
+use super::operator::{Duty, OperatorStep, Task, has_succeeded};
 use super::replica::{Chore, Servers, World, reboot};
 
 /// In the world's time: how often a step looks whether it may begin, and for how long the clients use a healthy cluster
@@ -112,6 +112,7 @@ impl Servers {
         }
         self.site.recovery().members.watch(false);
         self.site.run().operator.begin(moment.now);
+        self.site.recovery().checks.signs.is_rearranged |= step.rearranges();
         let is_graceful = prf(self.site.run().seed, 0, 0, GRACEFUL).is_multiple_of(2);
         if step.is_rolling() && !step.is_stopping() && is_graceful && self.node.server(0).is_some() {
             self.terminate(env);
@@ -220,6 +221,9 @@ impl Servers {
             }
             Task::Restore(_) | Task::Rebuild(_) => self.node.keep_files(),
             _ => {}
+        }
+        if self.site.cluster.admin.custom.iter().any(|(own, _)| own == name) {
+            self.remark(&has_succeeded(name));
         }
         self.step_ends(env, true);
     }

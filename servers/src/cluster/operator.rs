@@ -57,6 +57,11 @@ impl Task {
     }
 }
 
+/// The remark on a run in which a command of `[admin]` has succeeded.
+pub(super) fn has_succeeded(name: &str) -> String {
+    format!("the command `{name}` succeeded")
+}
+
 /// Why a step is taken. All but an attempt are repeated until they succeed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Duty {
@@ -100,6 +105,11 @@ impl OperatorStep {
             timeouts: 0,
             completes: None,
         }
+    }
+
+    /// Whether the cluster may have other members or programs afterwards.
+    pub(super) fn rearranges(&self) -> bool {
+        matches!(self.duty, Duty::Members | Duty::Procedure) || matches!(self.task, Task::Upgrade)
     }
 
     /// Whether it restarts a node of a cluster that goes on serving.

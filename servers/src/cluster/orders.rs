@@ -2,15 +2,21 @@
 
 use sim::base::random::below;
 use sim::base::time::MILLISECOND;
+use sim::observers::exercised::Awaited;
 use sim::recovery::phase::RunPhase;
+use sim::world::idle_faults::hit_call;
 use sim::world::recovery::moment;
-use sim::{ActionKind, Observation};
+use sim::world::traffic::exercised;
+use sim::{ActionKind, Observation, Time};
 
 use super::file::GRACE_MIN;
 use super::inspection;
 use super::lasting::Lasting;
 use super::replica::{Chore, Servers, World};
 use crate::kernel::{Exact, Hit};
+
+/// How long a disk stays read-only after a failed commit, in the world's time.
+const UNTIL_REMOUNT: Time = 500 * MILLISECOND;
 
 impl Servers {
     #[allow(clippy::too_many_lines, reason = "one arm for each kind of action")]
@@ -134,13 +140,16 @@ impl Servers {
         faults.is_disk_full = !is_healed && now < run.lasting.full_until[self.id.index()];
         faults.fails_lookups = !is_healed && now < run.lasting.nameless_until[self.id.index()];
         drop(run);
-        if faults.is_read_only && (is_healed || !self.agenda.contains_key(&Chore::Remount)) {
+        if faults.is_read_only && is_healed {
             self.remount(env);
+        } else if faults.is_read_only && !self.agenda.contains_key(&Chore::Remount) {
+            self.print(env, "vopr: the disk turns read-only, as ext4 does after a failed commit");
+            self.schedule(env, Chore::Remount, UNTIL_REMOUNT);
         }
     }
 
     /// ext4 is writable again only after a new mount, so no server has to notice that by itself.
-    fn remount(&mut self, env: &mut World<'_>) {
+    pub(super) fn remount(&mut self, env: &mut World<'_>) {
         self.agenda.remove(&Chore::Remount);
         self.print(env, "vopr: the disk is mounted again, and is writable");
         if self.site.cluster.crashes() && !self.node.servers().is_empty() {
@@ -156,13 +165,15 @@ impl Servers {
     pub(super) fn report_hits(&mut self, env: &mut World<'_>) {
         for (sentence, hit) in std::mem::take(&mut self.node.machine.exact_faults().hits) {
             self.print(env, &format!("vopr: {sentence}"));
+            hit_call(env, if hit == Hit::Harmless { Awaited::OtherCall } else { Awaited::FailedCall });
             if hit != Hit::Harmless {
-                self.has_failed_call = true;
+                self.failed_call_at = Some(moment(env).now);
             }
             if hit == Hit::Disk {
                 env.observe(Observation::DiskFailed);
             }
         }
+        exercised(env).held.extend(self.node.machine.races().held_functions());
         if let Some(remark) = self.node.machine.exact_faults().unlike_ext4.take() {
             self.site.run().lasting.unlike_ext4.get_or_insert(remark);
         }

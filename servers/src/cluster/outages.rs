@@ -19,7 +19,8 @@ impl Servers {
             env.observe(if is_suspended { Observation::Paused } else { Observation::Resumed });
             if !is_suspended && self.site.run().symptoms.has(Symptom::Interruption) {
                 let commands = std::mem::take(&mut self.node.machine.exact_faults().suspended);
-                if self.node.machine.interrupt_after_stop(&commands) {
+                let processes = self.node.machine.processes_of(&commands);
+                if self.node.machine.interrupt_after_stop(&processes) {
                     self.print(env, "vopr: the servers go on, and their waits fail with EINTR");
                 }
             }
@@ -51,9 +52,10 @@ impl Servers {
     }
 
     fn end_sync(&mut self, env: &mut World<'_>, io: IoId, succeeds: bool) {
-        self.has_failed_call |= !succeeds;
         if succeeds {
             env.observe(Observation::Synced);
+        } else {
+            self.failed_call_at = Some(moment(env).now);
         }
         for (_, sync) in self.syncs.extract_if(.., |(own, _)| *own == io) {
             self.node.machine.synced(sync, succeeds);

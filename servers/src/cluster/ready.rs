@@ -1,10 +1,10 @@
-//! A cluster at the end of its set-up. The set-up is the same in all runs, so a world pays for it once and then copies its result.
+//! A cluster at the end of its set-up. A set-up is the same in many runs, so a world pays for it once and then copies its result.
 
 use std::collections::BTreeMap;
 
 use sim::Time;
 
-use super::file::SetupEnd;
+use super::file::{Cluster, SetupEnd};
 use super::leader::Leader;
 use super::node::{Event, Node};
 use super::services::Services;
@@ -44,8 +44,21 @@ impl Ready {
     }
 }
 
-/// The numbers of nodes and of machines, and how the set-up ends.
-type Kind = ((u8, u8), Option<SetupEnd>);
+/// The numbers of nodes and of machines, how the set-up ends, and its seed.
+type Kind = ((u8, u8), Option<SetupEnd>, u8);
+
+/// A server that draws a number at its start would draw the same one in all runs, so set-ups have this many seeds.
+const SEEDS: u8 = 4;
+/// A set-up with more turns of threads has one seed. Further ones would cost as much as many runs, and much memory.
+const TURNS_MAX: u64 = 2_000;
+
+pub(super) fn setup_seeds(cluster: &'static Cluster) -> u8 {
+    let (turns, nodes) = (&cluster.dry_runs.turns_of_setup, cluster.usual_nodes());
+    if turns.get().is_none() {
+        let _ = Setup::run(&Shared::new(cluster), nodes, nodes + u8::from(cluster.keys.has_driver()), false);
+    }
+    if *turns.get_or_init(|| u64::MAX) <= TURNS_MAX { SEEDS } else { 1 }
+}
 
 /// The ready clusters that a world keeps.
 #[derive(Default)]
@@ -55,12 +68,12 @@ pub(super) struct Originals {
 }
 
 impl Originals {
-    /// Each takes the memory of a whole cluster. Most files need only one.
+    /// Each takes the memory of a whole cluster. Most files need only one for each seed.
     const KEPT_MAX: usize = 2;
 
     /// A ready cluster for one run. If there is no copy yet, the run gets the processes of the set-up itself.
     pub(super) fn next(&mut self, shared: &Shared, size: (u8, u8), keeps_calls: bool) -> Result<Ready, String> {
-        let kind = (size, shared.setup_end.get());
+        let kind = (size, shared.setup_end.get(), shared.setup_seed.get());
         if let Some(place) = self.kept.iter().position(|(own, _)| *own == kind) {
             let (_, mut original) = self.kept.remove(place);
             original.machines.values_mut().for_each(|(node, _)| node.machine.renew_breakpoints());
@@ -79,9 +92,11 @@ impl Originals {
     pub(super) fn set_up(&mut self, shared: &Shared, size: (u8, u8), keeps_calls: bool) -> Result<Setup, String> {
         shared.services.take();
         let setup = Setup::run(shared, size.0, size.1, keeps_calls)?;
-        let kind = (size, shared.setup_end.get());
+        let kind = (size, shared.setup_end.get(), shared.setup_seed.get());
         self.kept.retain(|(own, _)| *own != kind);
-        self.kept.drain(..(self.kept.len() + 1).saturating_sub(Self::KEPT_MAX));
+        let mut surplus =
+            (self.kept.iter().filter(|(own, _)| own.2 == kind.2).count() + 1).saturating_sub(Self::KEPT_MAX);
+        self.kept.retain(|(own, _)| own.2 != kind.2 || std::mem::take(&mut surplus) == 0);
         let copies = setup.stage.nodes.iter().map(Node::copy).collect::<Result<_, _>>()?;
         self.kept.push((kind, Ready::of(shared, &setup, copies)));
         Ok(setup)
@@ -92,7 +107,6 @@ impl Originals {
 mod tests {
     use rustix::process::{Pid, Signal, kill_process};
 
-    use super::super::file::Cluster;
     use super::*;
 
     #[test]

@@ -27,7 +27,7 @@ const PAUSE_AMID_FAULTS: Time = 50 * MILLISECOND;
 /// A failed call of a server explains an error of its client for this long.
 const TROUBLE_MAX: Time = SECOND;
 
-/// Checks that only follow the phases, since a test, templates or a workload judge the run.
+/// Checks that demand only the signs of life, since a test, templates or a workload judge the rest.
 struct Bystander<'a>(&'a mut Checks);
 
 impl Service for Bystander<'_> {
@@ -35,12 +35,12 @@ impl Service for Bystander<'_> {
         self.0.begin(moment);
     }
 
-    fn missing(&self, _: &Moment) -> Option<Missing> {
-        None
+    fn missing(&self, moment: &Moment) -> Option<Missing> {
+        self.0.lacks_signs(moment).then_some(Missing::Service)
     }
 
-    fn shortfall(&self, _: &Moment) -> Shortfall {
-        Shortfall::Harmless
+    fn shortfall(&self, moment: &Moment) -> Shortfall {
+        self.0.lack_of_signs(moment).unwrap_or(Shortfall::Harmless)
     }
 
     fn has_asked(&self) -> bool {
@@ -61,8 +61,6 @@ impl Site {
         let (run, recovery) = (&mut *self.run(), &mut *self.recovery());
         if recovery.relies_on_checks {
             visit(&mut recovery.checks);
-        } else {
-            visit(&mut Bystander(&mut recovery.checks));
         }
         if let Some(test) = &mut recovery.test {
             visit(test);
@@ -71,6 +69,9 @@ impl Site {
         }
         if let Some(final_check) = &mut recovery.final_check {
             visit(final_check);
+        }
+        if !recovery.relies_on_checks {
+            visit(&mut Bystander(&mut recovery.checks));
         }
         let (operator, members, setting) = (&run.operator, &recovery.members, &*recovery.setting);
         visit(&mut Operation { operator, members, setting, repeats_in: self.phase_of_repetitions() });
@@ -172,6 +173,9 @@ impl Servers {
             let asked_at = (moment.now * speed).saturating_sub(waited);
             let depth = recovery.depths.answered([self.id.0, server], asked_at, is_of_one_role);
             recovery.checks.answered(self.id, if is_absent { 0 } else { depth }, moment.now);
+            recovery.checks.signs.answered([self.id.0, server]);
+            let served_at = &mut self.site.run().served_at[usize::from(server)];
+            *served_at = if is_of_one_role { *served_at } else { (asked_at / speed).max(*served_at) };
         }
         if !matches!(news, CallNews::Asked | CallNews::Connected) && !is_of_one_role {
             let is_answer = matches!(news, CallNews::Answered { .. });
@@ -194,7 +198,13 @@ impl Servers {
     }
 
     pub(super) fn count_check(&self, env: &mut World<'_>, statement: &Statement) {
-        let mut run = self.site.run();
+        if statement.always().is_some() {
+            let signs = &mut self.site.recovery().checks.signs;
+            signs.has_checking_node |= !self.is_of_driver();
+            signs.stated(statement.message());
+        }
+        let (now, mut run) = (moment(env).now, self.site.run());
+        run.served_at[self.id.index()] = now;
         run.checks += 1;
         if !run.has_phases {
             return;
@@ -203,7 +213,6 @@ impl Servers {
             run.composer.credit_check((!self.is_of_driver()).then_some(self.id.0));
         }
         drop(run);
-        let now = moment(env).now;
         self.site.recovery().checks.stated(self.id, statement.always(), self.node.received == 0, now);
         self.works(env);
     }

@@ -20,6 +20,23 @@ static MESSAGE: LazyLock<Regex> = LazyLock::new(|| {
     Regex::new(&format!("(?i)^(\\S+ ){{0,2}}({messages})")).expect("the pattern is valid")
 });
 
+/// The errors that faults of disks and lookups cause, in the words of the C library or of a program.
+static FAILED_CALL: LazyLock<Regex> = LazyLock::new(|| {
+    let calls = "(writ|f?(data)?sync|flush|persist|sav|open|read|resolv|lookup)";
+    let patterns = [
+        "no space|input/output|i/?o ?(error|exception)|read.only|too many open|name resolution|unknown ?host",
+        r"\b(ENOSPC|EIO|EROFS|EMFILE|EAI_AGAIN|errno|os ?error|short write|disk|storage)\b",
+        &format!(
+            r"\b{calls}.{{0,30}}(fail|error)|(fail|can.?not|could not|unable|error (in|on|while)).{{0,20}}\b{calls}"
+        ),
+    ];
+    Regex::new(&format!("(?i){}", patterns.join("|"))).expect("the patterns are valid")
+});
+
+pub(super) fn names_failed_call(words: &str) -> bool {
+    FAILED_CALL.is_match(words)
+}
+
 pub(super) fn is_refusal(error: &str) -> bool {
     let mut clauses = error.split([':', ';', ',', '.', '(', ')', '[', ']', '"', '=']);
     clauses.any(|it| MESSAGE.is_match(it.trim_matches([' ', '\''])))

@@ -5,6 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
+use scenarios::log_lines::behind_prefix;
 use serde_json::Value;
 use sim::base::random::prf;
 use sim::base::time::MILLISECOND;
@@ -101,8 +102,8 @@ pub struct Servers {
     /// Those that return unless the disk stalls, each with whether it succeeds.
     pub(super) finished_syncs: Vec<(IoId, bool)>,
     pub(super) is_suspended: bool,
-    /// Whether the disk has failed a call since its servers started.
-    pub(super) has_failed_call: bool,
+    /// The world's time at which the disk last failed a call, if it has since its servers started.
+    pub(super) failed_call_at: Option<Time>,
     /// The servers that have got `SIGTERM`, until all their processes have ended.
     pub(super) terminating: Vec<Id>,
     /// Whether the world was told that its servers are down, although the machine runs.
@@ -130,7 +131,7 @@ impl System for Servers {
     type Durable = Option<Disk>;
 
     const NAME: &'static str = "servers";
-    const VERSION: &'static str = "5";
+    const VERSION: &'static str = "6";
     const PROFILE: Profile = Profile::BLACK_BOX.with(&[Feature::Disk, Feature::Files, Feature::DamagedDisks]);
     const FAULTS: &'static [Fault] = &[Fault::Starvation];
     const INVARIANTS: &'static [OwnInvariant] = &[
@@ -179,14 +180,14 @@ impl System for Servers {
             node.machine.reseed(env.random());
             inspection::copy_machine(&site.inspection, &mut node.machine, id, "start");
         }
-        let (agenda, syncs, has_failed_call, is_reported_down, driver, spins, received, edges_due) = Default::default();
+        let (agenda, syncs, failed_call_at, is_reported_down, driver, spins, received, edges_due) = Default::default();
         let mut this = Servers {
             site,
             id,
             node,
             agenda,
             syncs,
-            has_failed_call,
+            failed_call_at,
             is_reported_down,
             driver,
             has_noticed_heal: false,
@@ -473,6 +474,7 @@ impl Servers {
             Event::Signal(signals::Signal::StopFaults(span)) => self.stop_faults(env, span),
             Event::Signal(_) => {}
             Event::Call(server, news) => self.note_call(env, server, news),
+            Event::Served(server, exchange) => self.site.recovery().checks.signs.served([self.id.0, server], exchange),
             Event::Reply(ticket, reply) => self.reply(env, ticket, &reply),
             Event::Invalid(line) => invariants::report_invalid(env, &line),
             Event::ServerEnded(_, ended) if self.has_finished_steps(env, &ended) => {}
@@ -581,6 +583,7 @@ impl Servers {
             self.site.run().note_error(reply, have_faults_ended);
             self.check_error_reply(env, reply);
         } else {
+            self.site.run().served_at[self.id.index()] = moment(env).now;
             self.works(env);
         }
         env.respond(&request, reply);
@@ -598,6 +601,6 @@ impl Servers {
 
 /// A hash of the first words of a line that have no digit, which mostly tell the place in the source.
 fn without_numbers(line: &str) -> u64 {
-    let words = line.split_whitespace().filter(|word| !word.contains(|it: char| it.is_ascii_digit()));
+    let words = behind_prefix(line).split_whitespace().filter(|word| !word.contains(|it: char| it.is_ascii_digit()));
     words.take(8).flat_map(str::bytes).fold(0, |hash, byte| prf(hash, byte.into(), 0, 0))
 }

@@ -7,7 +7,9 @@ use properties::simulation::Report;
 use properties::{Kind, Property};
 use sim::base::checking::checking;
 use sim::invariants::liveness;
+use sim::invariants::process::no_panic;
 use sim::observers::coverage::{Goal, Moment};
+use sim::observers::cut_off::{CutOff, CutOffKind};
 use sim::observers::outcomes::Outcomes;
 use sim::observers::trace::Trace;
 use sim::protocol::property::{Met, Properties};
@@ -24,12 +26,14 @@ pub(super) struct ClusterRunner {
     properties: Vec<Met>,
     /// Is told why a run could not go on.
     refused: fn(&str),
+    /// The panic of vopr itself that has ended the last run.
+    own_mistake: Option<CutOff>,
 }
 
 impl ClusterRunner {
     pub(super) fn new(site: Site, refused: fn(&str)) -> Self {
         let site = Rc::new(site);
-        ClusterRunner { world: site.world::<Servers>(), site, properties: Vec::new(), refused }
+        ClusterRunner { world: site.world::<Servers>(), site, properties: Vec::new(), refused, own_mistake: None }
     }
 
     /// The command whose dry run the last run has stopped for.
@@ -57,7 +61,15 @@ impl Runner for ClusterRunner {
             checking(|| trial::dry_run_command(self.site.cluster, name));
             outcome = self.world.run(case, options);
         }
-        if let Verdict::Violated(violation) = &mut outcome.verdict {
+        self.own_mistake = None;
+        // The nodes are processes of their own, so a panic that the world catches is not theirs.
+        if let Verdict::Violated(violation) = &outcome.verdict
+            && violation.invariant == no_panic::NAME
+            && violation.rule.starts_with("panicked at ")
+        {
+            let why = format!("vopr itself {}; please report that", violation.rule);
+            (self.own_mistake, outcome.verdict) = (Some(CutOff::new(CutOffKind::NotSimulated, why)), Verdict::Passed);
+        } else if let Verdict::Violated(violation) = &mut outcome.verdict {
             let run = self.site.run();
             if violation.invariant == liveness::NAME {
                 self.site.recovery().members.tell_endings(&mut violation.seen);
@@ -106,6 +118,9 @@ impl Runner for ClusterRunner {
     }
     fn trace(&self) -> &Trace {
         self.world.trace()
+    }
+    fn cut_off(&self) -> Option<&CutOff> {
+        self.own_mistake.as_ref().or(self.trace().cut_off())
     }
     fn outcomes(&self) -> &Outcomes {
         self.world.outcomes()

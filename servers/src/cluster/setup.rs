@@ -11,9 +11,10 @@ use sim::base::time::{MILLISECOND, SECOND};
 use sim::base::words::time;
 
 use super::calls::Depths;
-use super::file::{Cluster, Command, SetupEnd};
+use super::file::{Cluster, Command, SetupEnd, Sign};
 use super::leader::Leader;
 use super::node::{Ended, Event, Exit, Node, Purpose};
+use super::recovery::signs::Shown;
 use super::shared::Shared;
 use super::signals::Signal;
 use super::stage::Stage;
@@ -59,6 +60,8 @@ pub(super) struct Seen {
     /// The answers that other roles have given.
     pub answers: Vec<Answer>,
     depths: Depths,
+    /// The signs of life, if a dry run asks for them.
+    pub signs: Option<Shown>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -135,6 +138,10 @@ impl Setup {
             setup.repeat(command, Purpose::Leader, |setup, ended| setup.leader.read(&ended.printed, nodes))?;
         }
         setup.warm_up()?;
+        if shared.setup_seed.get() == 0 && nodes == cluster.usual_nodes() {
+            let turns = setup.stage.nodes.iter_mut().map(|node| node.machine.races().news.turns).sum();
+            cluster.dry_runs.turns_of_setup.get_or_init(|| turns);
+        }
         let end = shared.setup_end.get().unwrap_or_default();
         if cluster.keys.is_test && shared.setup_end.get().is_some() {
             setup.stage.delay = DELAY_OF_TEST;
@@ -373,9 +380,16 @@ impl Setup {
                 Event::Stated(statement) if statement.always().is_some() => {
                     self.seen.first_check.get_or_insert(now);
                     self.seen.last_checks[usize::from(id)] = now;
+                    let sign = || Sign::Check(statement.message().into());
+                    self.seen.signs.iter_mut().for_each(|signs| signs.add(sign(), Some(now), None));
                 }
                 &Event::Call(server, news) => {
                     self.note_call([id, server], news);
+                    continue;
+                }
+                Event::Served(server, exchange) => {
+                    let roles = self.roles([id, *server]);
+                    self.seen.signs.iter_mut().for_each(|signs| signs.served(roles, exchange.clone(), Some(now)));
                     continue;
                 }
                 Event::Log(line) => _ = self.leader.hear(id, line, &self.cluster.keys.observations),
@@ -419,11 +433,15 @@ impl Setup {
         Ok(rest)
     }
 
+    fn roles(&self, machines: [u8; 2]) -> [usize; 2] {
+        machines.map(|id| self.cluster.role_of_machine(id, self.nodes))
+    }
+
     fn note_call(&mut self, [client, server]: [u8; 2], news: CallNews) {
         let (CallNews::Answered { waited }, at) = (news, self.stage.now) else { return };
-        let is_of_one_role =
-            self.cluster.role_of_machine(client, self.nodes) == self.cluster.role_of_machine(server, self.nodes);
-        let depth = self.seen.depths.answered([client, server], at.saturating_sub(waited), is_of_one_role);
+        let roles = self.roles([client, server]);
+        self.seen.signs.iter_mut().for_each(|signs| signs.answered(roles, Some(at)));
+        let depth = self.seen.depths.answered([client, server], at.saturating_sub(waited), roles[0] == roles[1]);
         self.seen.answers.extend((depth > 0).then_some(Answer { at, client, server, depth }));
     }
 

@@ -29,6 +29,8 @@ pub(super) struct Shared {
     pub services: Rc<RefCell<Services>>,
     /// Who ends the set-up of the run that is under way; `None` if its case has no phases.
     pub setup_end: Rc<Cell<Option<SetupEnd>>>,
+    /// The seed of that set-up.
+    pub setup_seed: Rc<Cell<u8>>,
     spares: Rc<RefCell<Spares>>,
     /// The functions that the runs of a search have entered.
     pub survey: Option<Arc<Survey>>,
@@ -36,7 +38,8 @@ pub(super) struct Shared {
 
 impl Shared {
     pub(super) fn new(cluster: &'static Cluster) -> Shared {
-        Shared { cluster, services: Rc::default(), setup_end: Rc::default(), spares: Rc::default(), survey: None }
+        let (services, setup_end, setup_seed, spares) = Default::default();
+        Shared { cluster, services, setup_end, setup_seed, spares, survey: None }
     }
 
     /// Starts a copy of the spare client of a place. Returns `None` if there is no spare.

@@ -1,6 +1,7 @@
 //! The machines of a cluster outside of the world: a network and disks without faults, and one clock for all.
 
 use sim::Time;
+use sim::base::random::prf;
 use sim::base::time::MILLISECOND;
 
 use super::file::Place;
@@ -27,10 +28,9 @@ pub(super) struct Stage {
 }
 
 impl Stage {
-    /// The machines have the same seeds in every run. So a set-up that has worked once works always.
     pub(super) fn new(shared: &Shared, nodes: u8, machines: u8) -> Stage {
         let node = |id| {
-            let (place, seed) = (Place::of(id, nodes), sim::base::random::prf(0, id.into(), 0, 0));
+            let (place, seed) = (Place::of(id, nodes), prf(shared.setup_seed.get().into(), id.into(), 0, 0));
             Node::new(shared, (place, machines), Disk::new(shared.cluster, place, Version::First), seed)
         };
         let nodes = (0..machines).map(node).collect();

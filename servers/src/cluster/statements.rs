@@ -129,6 +129,10 @@ impl Statement {
             .then(|| self.message.bytes().fold(0, |hash, byte| prf(hash, byte.into(), 0, 0)))
     }
 
+    pub(super) fn message(&self) -> &str {
+        &self.message
+    }
+
     /// A word for what the statement shows, as coverage. Large numbers count by their magnitude.
     pub(super) fn word(&self) -> u64 {
         let value = self.value.unwrap_or(0);

@@ -3,16 +3,20 @@
 
 use sim::base::time::MILLISECOND;
 use sim::recovery::phase::RunPhase;
+use sim::world::plan_clock::faults_so_far;
 use sim::world::recovery::{moment, renew_deadline};
 use sim::world::stepping::{steered_steps, take_step, time_to_step};
 use sim::{ReplicaSet, Time};
 
+use super::dry_run;
 use super::node::Ended;
 use super::replica::{Chore, Servers, World};
 use crate::kernel::Id;
 
 /// So long after the faults, all servers have been restarted. A process that asks again after the end waits as long.
 const PAUSE: Time = 20 * MILLISECOND;
+/// A node has stopped checking if it takes this many times as many steps without a check as in its dry run.
+const GAPS: u32 = 6;
 
 impl Servers {
     /// Returns whether a process has got what it waits for.
@@ -48,6 +52,7 @@ impl Servers {
     fn hand_out(&mut self, env: &mut World<'_>, command: Id) {
         let (step, now) = (take_step(env), moment(env).now);
         self.node.give_step(command, step.as_ref().map_or(&[], |step| &step.bytes));
+        self.site.recovery().checks.steps.since_check[self.id.index()] += 1;
         if step.is_none() {
             self.site.recovery().checks.steps.last_end[self.id.index()] = now;
         } else {
@@ -61,11 +66,22 @@ impl Servers {
         let has_finished = ended.steps.has_seen_end && ended.has_succeeded();
         if has_finished {
             self.print(env, "vopr: the process has ended after its last step");
+            let lacks_checks = !self.is_of_driver() && faults_so_far(env) > 0 && self.lacks_usual_checks();
             let steps = &mut self.site.recovery().checks.steps;
+            steps.unchecked = steps.unchecked.or(ReplicaSet(u8::from(lacks_checks) << self.id.0));
             (steps.unfinished, steps.is_done) = (steps.unfinished.without(ReplicaSet(1 << self.id.0)), true);
             self.has_finished = true;
         }
         has_finished
+    }
+
+    /// Whether a node that has done its steps has stopped stating the checks that it states in a dry run.
+    fn lacks_usual_checks(&self) -> bool {
+        let recovery = self.site.recovery();
+        let (is_silent, steps) =
+            (recovery.checks.is_silent(self.id), recovery.checks.steps.since_check[self.id.index()]);
+        let usual = (is_silent || steps > GAPS).then(|| dry_run::stepping(self.site.cluster, self.id.0)).flatten();
+        usual.is_some_and(|usual| is_silent && usual.checks_after_restart || steps > GAPS * (usual.gap + 1))
     }
 
     /// Tells a search that the present step has reached something other than an edge. Only edges have odd words.

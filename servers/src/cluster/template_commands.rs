@@ -86,7 +86,7 @@ impl Servers {
         let TestCommand { name, prefix, .. } = &site.cluster.templates.0[place];
         self.print(env, &format!("{name}: ended with {}", ended.how));
         self.follow_traffic(env);
-        let is_expected = !ended.has_succeeded() && self.unexpected(ended, now).is_none();
+        let is_expected = !ended.has_succeeded() && self.unexpected(env, ended).is_none();
         let moment = moment(env);
         let has_stopped_checking = site.recovery().checks.has_stopped_checking(self.id) && moment.has_faults;
         let mut run = site.run();

@@ -59,15 +59,12 @@ impl Servers {
 
     /// Whether a test that has passed checks the cluster once more.
     fn may_run_again(&self) -> bool {
-        let (keys, run) = (&self.site.cluster.keys, self.site.run());
-        let (has_phases, has_no_statement) = (run.has_phases, run.checks == self.with_test(|test| test.passes));
-        drop(run);
-        if keys.final_check.is_some() || !has_phases {
+        let keys = &self.site.cluster.keys;
+        if keys.final_check.is_some() || !self.site.run().has_phases {
             return false;
         }
-        // Only a file with `expected_errors` says that its test can run twice. In others, a second run might break a
-        // stated property, which no dry run would show.
-        let may = keys.expected_errors.is_some() || has_no_statement && dry_run::is_repeatable(self.site.cluster);
+        // A file with `expected_errors` says that its test can run twice.
+        let may = keys.expected_errors.is_some() || dry_run::is_repeatable(self.site.cluster);
         if !may && !self.with_test(|test| test.has_asked()) {
             self.remark(UNCHECKED);
         }
@@ -141,15 +138,14 @@ impl Servers {
         lack(first)?;
         // Without a second attempt to clear it, a test that has merely done less under faults has still passed.
         let second = dry_run::repetition(cluster).filter(|it| !it.has_broken_check);
-        lack(second.unwrap_or(Work { requests: 0, checks: 0, ..first }))
+        lack(second.unwrap_or(Work { requests: 0, checks: 0, served_kinds: 0, ..first }))
     }
 
     fn test_fell_short(&self, env: &mut World<'_>, is_repetition: bool, lack: &str) -> TestState {
         if !is_repetition {
             self.remark(&format!("the test exited with 0 under faults, but {lack}"));
             // Otherwise no check has held, so the run is vacuous.
-            let can_repeat = dry_run::repetition(self.site.cluster).is_some_and(|it| !it.has_broken_check);
-            return if can_repeat { TestState::Due } else { TestState::Over };
+            return if dry_run::is_repeatable(self.site.cluster) { TestState::Due } else { TestState::Over };
         } else if !self.with_test(|test| test.is_last_attempt) {
             return TestState::Due;
         }
@@ -179,17 +175,17 @@ impl Servers {
     }
 
     /// The error of a failed attempt, if faults explain it.
-    fn excuse(&self, ended: &Ended, now: Time) -> Option<String> {
+    fn excuse(&self, env: &World<'_>, ended: &Ended) -> Option<String> {
         // vopr stops only a test whose hang is expected.
         if ended.how == Exit::Stopped {
             return Some(HANGS.into());
         }
-        self.unexpected(ended, now).is_none().then(|| ended.error_in_words(now))
+        self.unexpected(env, ended).is_none().then(|| ended.error_in_words(self.now(env)))
     }
 
     fn test_failed(&self, env: &mut World<'_>, ended: &Ended) -> TestState {
         let now = self.now(env);
-        let excuse = self.excuse(ended, now).filter(|_| self.site.run().has_phases);
+        let excuse = self.excuse(env, ended).filter(|_| self.site.run().has_phases);
         // A shell exits with these codes if it cannot start a program.
         let cannot_start = matches!(ended.how, Exit::Own(Ending::Exited(126 | 127)))
             || self.site.cluster.path_hint(ended.command).is_some() && ended.failed_assertion().is_none();
@@ -208,14 +204,8 @@ impl Servers {
     fn repetition_failed(&self, env: &mut World<'_>, ended: &Ended) -> TestState {
         let now = self.now(env);
         let (has_passed, is_last) = self.with_test(|test| (test.has_exited_well, test.is_last_attempt));
-        // A test that was not written to run twice shows only whether the servers answer.
-        let is_probe = has_passed && self.site.cluster.keys.expected_errors.is_none();
-        let is_unserved = || ended.failures(now)[0].may_be_of_fault(ended.has_failed_call || ended.follows_failed_call);
-        let excuse = self.excuse(ended, now).or_else(|| (is_probe && is_unserved()).then(|| ended.error_in_words(now)));
+        let excuse = self.excuse(env, ended);
         if !self.site.guarantees_service() {
-            return TestState::Over;
-        } else if is_probe && excuse.is_none() {
-            self.remark(UNCHECKED);
             return TestState::Over;
         }
         let is_recovering = excuse.is_some() && !is_last;

@@ -1,4 +1,5 @@
 """Tells vopr when the fixtures of the first test are set up, and which tests fail or are skipped.
+It seeds `random` anew in each run.
 
 `-p no:vopr` switches it off.
 """
@@ -7,12 +8,25 @@ from __future__ import annotations
 
 import json
 import os
+import random
+import time
 from typing import Any
 
 # pytest loads its plugins before it captures the standard error.
 OUTPUT = os.dup(2)
 CAUSES_MAX = 8
 has_begun = False
+has_own_seed = False
+plain_seed = random.seed
+
+
+def own_seed(*arguments: Any, **options: Any) -> None:
+    global has_own_seed
+    has_own_seed = True
+    plain_seed(*arguments, **options)
+
+
+random.seed = own_seed
 
 
 def say(line: str) -> None:
@@ -34,6 +48,10 @@ def pytest_runtest_logreport(report: Any) -> None:
     if report.when == "setup" and report.passed and not has_begun:
         has_begun = True
         say("setup_complete")
+        # Each run goes on from a copy that is made during this wait, and gets other bytes from the system.
+        time.sleep(1e-6)
+        if not has_own_seed:
+            plain_seed()
     if report.skipped and not hasattr(report, "wasxfail"):
         say("skipped")
 

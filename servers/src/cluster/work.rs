@@ -7,6 +7,7 @@ use regex_lite::Regex;
 use sim::base::time::SECOND;
 use sim::{ReplicaId, ReplicaSet, Time};
 
+use super::exchange::Exchange;
 use super::file::{Cluster, Work};
 use crate::model::calls::CallNews;
 use crate::model::network::{Body, Packet};
@@ -46,6 +47,17 @@ impl Work {
             CallNews::Asked | CallNews::Connected => {}
             CallNews::Answered { .. } => self.served |= 1 << server,
             CallNews::Refused | CallNews::Failed => self.failed |= 1 << server,
+        }
+    }
+
+    pub(super) fn note_exchange(&mut self, Exchange { kinds, reply }: &Exchange) {
+        // The method and the first part of a path. Further parts may be keys, which would fill the set.
+        let bit = |kind: &String| 1 << (sim::base::random::hash(kind.as_bytes()) % 64);
+        let kinds = kinds.iter().take(2).map(bit).fold(0, |all: u64, bit| all | bit);
+        if reply.is_some() {
+            (self.served_kinds, self.failed_kinds) = (self.served_kinds | kinds, self.failed_kinds & !kinds);
+        } else {
+            self.failed_kinds |= kinds;
         }
     }
 
@@ -91,6 +103,8 @@ impl Work {
         let is_timed = usual >= SECOND / 20 && (usual * 4 / 5..usual * 2).contains(&(self.last - self.first));
         if let Some(id) = ReplicaSet(self.asked).and(ReplicaSet::first(nodes)).iter().find(is_silent) {
             Some(format!("got no answer from {}", cluster.roster.name(id.0)))
+        } else if away.is_empty() && self.failed_kinds & dry_run.served_kinds & !dry_run.failed_kinds != 0 {
+            Some("a kind of request that works without faults was not served in the end".into())
         } else if self.skipped > dry_run.skipped {
             Some("skipped tests that run without faults".into())
         } else if self.checks == 0 && dry_run.checks > 0 {

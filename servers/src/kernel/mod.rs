@@ -504,6 +504,7 @@ impl Machine {
     /// A sync has ended.
     pub fn synced(&mut self, sync: Sync, succeeds: bool) {
         self.files.end_sync(sync, succeeds);
+        self.note_failed_sync();
         self.aio_synced(sync, succeeds);
         let waits = |thread: &&mut Thread| matches!(thread.wait, Wait::Sync(own, _) if own == sync);
         for thread in self.threads.values_mut().filter(waits) {

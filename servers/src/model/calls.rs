@@ -1,7 +1,7 @@
 //! The calls of a client, as its connection shows them: each request, and whether an answer comes.
 //!
-//! Any bytes from the server are an answer, except a response of HTTP/1 with a status of 5xx. Nothing else is guessed
-//! from their contents.
+//! Any bytes from the server are an answer, except a response of HTTP/1 with a status of 5xx. The first bytes of each
+//! request and reply are passed on, to be compared with those of a run without faults.
 
 use rustix::io::Errno;
 use sim::Time;
@@ -11,6 +11,9 @@ use sim::base::time::MILLISECOND;
 pub(crate) const WAIT_MIN: Time = 20 * MILLISECOND;
 /// The start of a response with a status of 5xx. A question mark stands for any byte.
 const SERVER_ERROR: &[u8] = b"HTTP/1.? 5";
+
+/// So many bytes of a request and of its reply are kept.
+const KEPT: usize = 128;
 
 /// What has happened to a call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -25,6 +28,17 @@ pub(crate) enum CallNews {
     Refused,
     /// The connection has broken, or the client has waited in vain.
     Failed,
+}
+
+/// What a connection tells its machine.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum News {
+    Call(CallNews),
+    /// The first bytes of a request that is over, and those of its answer, if it has got one.
+    Exchange {
+        request: Vec<u8>,
+        reply: Option<Vec<u8>>,
+    },
 }
 
 /// How much of the reply to the last request has come.
@@ -42,29 +56,51 @@ pub(crate) struct Calls {
     asked_at: Time,
     is_waiting: bool,
     reply: Reply,
+    /// The first bytes of the last request and of its reply, until they are passed on.
+    exchange: Option<[Vec<u8>; 2]>,
     /// What the machine has not been told yet.
-    pub news: Vec<CallNews>,
+    pub news: Vec<News>,
 }
 
 impl Calls {
     pub(crate) fn connect(now: Time) -> Calls {
-        Calls { asked_at: now, is_waiting: true, reply: Reply::Begun(0), news: vec![CallNews::Asked] }
+        let news = vec![News::Call(CallNews::Asked)];
+        Calls { asked_at: now, is_waiting: true, reply: Reply::Begun(0), exchange: None, news }
+    }
+
+    fn tell(&mut self, news: CallNews) {
+        self.news.push(News::Call(news));
+    }
+
+    /// Adds to the request (0) or to the reply (1).
+    fn keep(&mut self, side: usize, bytes: &[u8]) {
+        if let Some(kept) = self.exchange.as_mut().map(|both| &mut both[side]) {
+            kept.extend(bytes.iter().take(KEPT - kept.len()));
+        }
+    }
+
+    fn end_exchange(&mut self) {
+        if let Some([request, reply]) = self.exchange.take() {
+            self.news.push(News::Exchange { request, reply: (self.reply == Reply::Answer).then_some(reply) });
+        }
     }
 
     pub(crate) fn accepted(&mut self) {
         self.is_waiting = false;
-        self.news.push(CallNews::Connected);
+        self.tell(CallNews::Connected);
     }
 
     /// `has_ended` says that the server has closed its end before.
-    pub(crate) fn write(&mut self, now: Time, has_ended: bool) {
+    pub(crate) fn write(&mut self, bytes: &[u8], now: Time, has_ended: bool) {
         if has_ended {
-            return self.news.push(CallNews::Failed);
+            return self.tell(CallNews::Failed);
         }
         if !std::mem::replace(&mut self.is_waiting, true) {
-            (self.asked_at, self.reply) = (now, Reply::Begun(0));
-            self.news.push(CallNews::Asked);
+            self.end_exchange();
+            (self.asked_at, self.reply, self.exchange) = (now, Reply::Begun(0), Some(Default::default()));
+            self.tell(CallNews::Asked);
         }
+        self.keep(0, bytes);
     }
 
     /// The next bytes of the stream have come, and perhaps its end.
@@ -76,31 +112,40 @@ impl Calls {
                 length if length < SERVER_ERROR.len() => Reply::Begun(length),
                 _ => Reply::Refusal,
             };
-            self.news.extend((self.reply == Reply::Refusal).then_some(CallNews::Refused));
+            self.news.extend((self.reply == Reply::Refusal).then_some(News::Call(CallNews::Refused)));
             self.is_waiting &= matches!(self.reply, Reply::Begun(_));
         }
         // A subscription is answered again and again.
         if self.reply == Reply::Answer && !bytes.is_empty() {
-            self.news.push(CallNews::Answered { waited: now.saturating_sub(self.asked_at) });
+            self.tell(CallNews::Answered { waited: now.saturating_sub(self.asked_at) });
+        }
+        self.keep(1, bytes);
+        // A reply may come in parts, which end anywhere.
+        if is_last || self.exchange.as_ref().is_some_and(|[_, reply]| reply.len() == KEPT || reply.contains(&b'\n')) {
+            self.end_exchange();
         }
         if is_last && std::mem::take(&mut self.is_waiting) {
-            self.news.push(CallNews::Failed);
+            self.tell(CallNews::Failed);
         }
     }
 
     /// The connection has died. Linux reports `ECONNABORTED` if this machine has ended it.
     pub(crate) fn broke(&mut self, error: Errno) {
         self.is_waiting = false;
+        self.end_exchange();
         match error {
-            Errno::CONNREFUSED => self.news.push(CallNews::Refused),
+            Errno::CONNREFUSED => self.tell(CallNews::Refused),
             Errno::CONNABORTED => {}
-            _ => self.news.push(CallNews::Failed),
+            _ => self.tell(CallNews::Failed),
         }
     }
 
     /// The client closes its socket. It sees nothing of what follows.
-    pub(crate) fn close(mut self, now: Time) -> Vec<CallNews> {
-        self.news.extend((self.is_waiting && now >= self.asked_at + WAIT_MIN).then_some(CallNews::Failed));
+    pub(crate) fn close(mut self, now: Time) -> Vec<News> {
+        self.end_exchange();
+        if self.is_waiting && now >= self.asked_at + WAIT_MIN {
+            self.tell(CallNews::Failed);
+        }
         self.news
     }
 }
@@ -113,12 +158,12 @@ mod tests {
     fn news(parts: &[&str]) -> Vec<CallNews> {
         let mut calls = Calls::connect(0);
         calls.accepted();
-        calls.write(1, false);
+        calls.write(b"GET", 1, false);
         for part in parts {
             calls.receive(part.as_bytes(), false, 3);
         }
         calls.receive(&[], true, 4);
-        calls.news.split_off(3)
+        calls.news.drain(3..).filter_map(|it| if let News::Call(it) = it { Some(it) } else { None }).collect()
     }
 
     #[test]
@@ -135,8 +180,8 @@ mod tests {
         let closed_at = |now| {
             let mut calls = Calls::connect(0);
             calls.accepted();
-            calls.write(5, false);
-            calls.close(now).contains(&CallNews::Failed)
+            calls.write(b"GET", 5, false);
+            calls.close(now).contains(&News::Call(CallNews::Failed))
         };
         assert_eq!([5, 5 + WAIT_MIN].map(closed_at), [false, true]);
     }

@@ -12,7 +12,7 @@ use sim::{ReplicaId, ReplicaSet, Time};
 
 use super::Table;
 use super::addresses::{ANY_OF_BOTH, LOOPBACK_V6, covers, is_broadcast, is_ipv6, is_wildcard};
-use super::calls::CallNews;
+use super::calls::{CallNews, News};
 use super::neighbours::Neighbours;
 use super::tcp::{Connection, Phase, Segment, Tuning};
 
@@ -135,7 +135,7 @@ pub(crate) struct Network {
     /// Where a process last tried to connect.
     pub last_target: Option<SocketAddrV4>,
     /// What has happened to the calls to other machines, each with that machine.
-    pub calls: Vec<(u8, CallNews)>,
+    pub calls: Vec<(u8, News)>,
     /// When a client last sent a datagram.
     asked_at: Time,
     /// The packets for other machines.
@@ -215,7 +215,7 @@ impl Network {
         self.ports.iter().filter(listens).filter(|(id, _)| last.replace((id.0, id.1)) != Some((id.0, id.1))).count()
     }
 
-    fn note_call(&mut self, server: SocketAddrV4, news: CallNews) {
+    fn note_call(&mut self, server: SocketAddrV4, news: News) {
         if let Some(machine) = self.route(*server.ip()).ok().filter(|machine| *machine != self.machine) {
             self.calls.push((machine, news));
         }
@@ -360,7 +360,7 @@ impl Network {
     pub(crate) fn send_datagram(&mut self, [source, target]: [SocketAddrV4; 2], bytes: Vec<u8>, header: Header) {
         if EPHEMERAL.contains(&source.port()) && !EPHEMERAL.contains(&target.port()) {
             self.asked_at = self.now;
-            self.note_call(target, CallNews::Asked);
+            self.note_call(target, News::Call(CallNews::Asked));
         }
         self.send(Packet { source, target, body: Body::Datagram(bytes, header) });
     }
@@ -414,7 +414,7 @@ impl Network {
                     }
                 } else if let Some(id) = self.receiver(header.protocol, source, target) {
                     if EPHEMERAL.contains(&target.port()) && !EPHEMERAL.contains(&source.port()) {
-                        self.note_call(source, CallNews::Answered { waited: self.now - self.asked_at });
+                        self.note_call(source, News::Call(CallNews::Answered { waited: self.now - self.asked_at }));
                     }
                     self.deliver(id, datagram);
                 } else {
@@ -424,7 +424,7 @@ impl Network {
             }
             Body::Unreachable(bytes, protocol) => {
                 if EPHEMERAL.contains(&target.port()) {
-                    self.note_call(source, CallNews::Refused);
+                    self.note_call(source, News::Call(CallNews::Refused));
                 }
                 let port = self.receiver(protocol, source, target).map(|id| self.port_mut(id));
                 if let Some(port) = port.filter(|port| port.peer.is_some() || port.tuning.hears_errors) {

@@ -14,7 +14,7 @@ use rustix::io::Errno;
 use sim::Time;
 use sim::base::time::{MILLISECOND, SECOND};
 
-use super::calls::{CallNews, Calls};
+use super::calls::{Calls, News};
 use super::neighbours::RESOLUTION;
 use super::ready;
 
@@ -158,7 +158,7 @@ pub(crate) struct Connection {
     is_closed: bool,
     /// Those of a client, until it closes its socket, and what was left of their news then.
     calls: Option<Calls>,
-    last_news: Vec<CallNews>,
+    last_news: Vec<News>,
 }
 
 /// What `TCP_INFO` and `ioctl` tell of a connection.
@@ -200,7 +200,7 @@ impl Connection {
     }
 
     /// What has happened to the calls of a client since it was asked last.
-    pub(crate) fn take_news(&mut self) -> Vec<CallNews> {
+    pub(crate) fn take_news(&mut self) -> Vec<News> {
         std::mem::take(self.calls.as_mut().map_or(&mut self.last_news, |calls| &mut calls.news))
     }
 
@@ -381,7 +381,7 @@ impl Connection {
     /// Takes as many bytes as fit. They leave as two segments if `cut` is inside of them, so the peer may read them in parts.
     pub(crate) fn write(&mut self, bytes: &[u8], cut: usize, now: Time) -> Result<usize, Errno> {
         if let Some(calls) = self.calls.as_mut().filter(|_| !bytes.is_empty()) {
-            calls.write(now, self.incoming.has_ended || self.phase == Phase::Dead);
+            calls.write(bytes, now, self.incoming.has_ended || self.phase == Phase::Dead);
         }
         if self.phase == Phase::Dead || self.outgoing.flow != Flow::Flowing {
             return Err(self.error.take().unwrap_or(Errno::PIPE));

@@ -55,6 +55,17 @@ impl Root {
         words.any(|word| ["sh", "bash", "dash"].contains(&word)).then(|| text.to_string())
     }
 
+    /// The program that `env` has to find for a script, as in `#!/usr/bin/env python3`. The script has a path, or a
+    /// name in vopr's own `PATH`.
+    pub(crate) fn program_behind_env(&self, script: &Path) -> Option<String> {
+        let on_host = || Some(folder_of(script.to_str()?, &std::env::var_os("PATH")?)?.join(script));
+        let path = if script.is_absolute() { script.into() } else { on_host().filter(|_| self.is_host())? };
+        let file = self.open_behind_links(&path)?.file.try_clone().ok()?;
+        let Format::Script(interpreter, Some(rest)) = Format::of(file).ok()? else { return None };
+        let words = String::from_utf8(rest).ok().filter(|_| interpreter.ends_with(b"/env"))?;
+        words.split_whitespace().find(|word| !word.starts_with('-') && !word.contains('=')).map(String::from)
+    }
+
     /// Only on the host does that include the libraries, since their linker has to run outside of a machine.
     pub(crate) fn check_program(&self, path: &Path, environment: &[(String, String)]) -> Result<Program, String> {
         let bytes = path.as_os_str().as_bytes();

@@ -137,7 +137,7 @@ pub fn below(draw: u64, bound: u64) -> u64 {
 }
 
 /// A hash of bytes that is the same on every machine.
-pub(crate) fn hash(bytes: &[u8]) -> u64 {
+pub fn hash(bytes: &[u8]) -> u64 {
     let word = |chunk: &[u8]| chunk.iter().fold(1, |word: u64, byte| word << 8 | u64::from(*byte));
     bytes.chunks(7).fold(0, |hash, chunk| prf(hash, word(chunk), 0, 0))
 }

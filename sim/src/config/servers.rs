@@ -19,6 +19,8 @@ pub struct ServerSettings {
     pub has_phases: bool,
     /// What programs see of long faults.
     pub symptoms: Symptoms,
+    /// The seed of the random bytes that processes get in the set-up.
+    pub setup_seed: u8,
 }
 
 impl ServerSettings {
@@ -36,6 +38,7 @@ impl Default for ServerSettings {
             only_kills: false,
             has_phases: false,
             symptoms: Symptoms::default(),
+            setup_seed: 0,
         }
     }
 }

@@ -122,6 +122,17 @@ impl Faults {
         self.named(id).any(|named| matches!(named, ActionKind::Suspend { .. }))
     }
 
+    /// Whether the fault of an action is active, and concerns the link between these replicas, or the disk of one.
+    pub(crate) fn affects(&self, action: u16, from: ReplicaId, to: ReplicaId) -> bool {
+        self.active.iter().filter(|active| active.action == action).any(|Active { what, target, .. }| {
+            let mut links = [ReplicaSet::default(); REPLICAS_MAX];
+            if cuts::add(&mut links, what, *target, self.replicas) {
+                return links[from.index()].has(to);
+            }
+            what.target().is_none() || [from, to].contains(target)
+        })
+    }
+
     /// Whether no fault is active.
     pub fn is_empty(&self) -> bool {
         self.active.is_empty()

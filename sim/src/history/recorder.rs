@@ -53,6 +53,9 @@ pub(crate) trait Record {
     /// effect, and a later one has none. Each gets a session of its own, with the next of the `processes`.
     fn rewind(&mut self, between: [Time; 2], processes: &mut u32);
 
+    /// If the history is invalid only because some reads are final, makes them ordinary ones. Returns whether it does.
+    fn drop_early_final_reads(&mut self) -> bool;
+
     /// The verdict, which is valid only if the checker has examined something.
     fn check(&self) -> Verdict;
     fn examined(&self) -> (u64, &'static str);
@@ -193,6 +196,20 @@ impl<W: Workload> Record for Recorder<W> {
                 call.process = std::mem::replace(processes, *processes + 1);
             }
         }
+    }
+
+    fn drop_early_final_reads(&mut self) -> bool {
+        let is_invalid = |history: &History<_, _>| matches!(self.workload.check(history), Verdict::Invalid(_));
+        if !is_invalid(&self.history) {
+            return false;
+        }
+        let mut ordinary = self.history.clone();
+        ordinary.calls.iter_mut().for_each(|call| call.is_final = false);
+        let were_early = !is_invalid(&ordinary);
+        if were_early {
+            self.history = ordinary;
+        }
+        were_early
     }
 
     fn check(&self) -> Verdict {

@@ -9,6 +9,7 @@
 
 use crate::invariants::check_filter::CheckFilter;
 use crate::invariants::diagnosis;
+use crate::invariants::number_classes::as_in;
 use crate::invariants::process::no_panic;
 use crate::invariants::support::Violation;
 use crate::protocol::step::Step;
@@ -98,7 +99,9 @@ fn without_diagnosis(entry: &str) -> String {
 
 /// The step in an entry that names the rule of this violation at one step.
 fn step_in<'a>(entry: &'a str, violation: &Violation) -> Option<&'a str> {
-    entry.strip_prefix(violation.invariant)?.strip_prefix(": ")?.strip_prefix(violation.rule)?.strip_prefix(ON)
+    let known = entry.strip_prefix(violation.invariant)?.strip_prefix(": ")?;
+    let rest = known.strip_prefix(violation.rule).or_else(|| known.strip_prefix(&*as_in(violation.rule, known)));
+    rest?.strip_prefix(ON)
 }
 
 /// Whether an entry is about this rule of this invariant.
@@ -107,13 +110,18 @@ pub fn covers(entry: &str, invariant: &str, rule: &str) -> bool {
     if [invariant, diagnosis::NAME].iter().all(|name| name.bytes().next() != entry.bytes().next()) {
         return false;
     }
-    let (symptom, found) = diagnosis::split(rule);
     match entry.split_once(": ") {
         None => entry == invariant,
-        Some((diagnosis::NAME, known)) => found == Some(known),
+        Some((diagnosis::NAME, known)) => {
+            diagnosis::split(rule).1.is_some_and(|found| found == known || as_in(found, known) == known)
+        }
         Some((of, known)) => {
-            of == invariant
-                && (known == rule || known == symptom || super::has_panics(of) && no_panic::is_same(known, rule))
+            let names = |rule: &str| {
+                known == rule
+                    || known == diagnosis::split(rule).0
+                    || super::has_panics(of) && no_panic::is_same(known, rule)
+            };
+            of == invariant && (names(rule) || known.contains('#') && names(&as_in(rule, known)))
         }
     }
 }

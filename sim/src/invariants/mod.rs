@@ -17,6 +17,7 @@ pub mod guarantees;
 mod harness;
 pub mod ignored;
 pub mod needs;
+pub mod number_classes;
 pub mod own;
 pub mod process;
 pub mod progress;

@@ -26,6 +26,8 @@ pub enum CutOffKind {
     Delayed,
     /// A campaign ended while a longer run had to tell a stall from a slow recovery.
     Unconfirmed,
+    /// Something is wrong after the faults, and nobody can tell whether the system is to blame.
+    Unclear,
 }
 
 impl CutOffKind {
@@ -54,6 +56,7 @@ impl CutOffKind {
             CutOffKind::Unchecked => ("unchecked", "a check at the end of the run decided nothing"),
             CutOffKind::Unfinished => ("unfinished", "the run had not ended when the campaign did"),
             CutOffKind::Delayed => ("delayed", "a delay outlasted `heal_max`; shorten the delay, or raise `heal_max`"),
+            CutOffKind::Unclear => ("unclear", "it is unclear whether the system has recovered"),
             CutOffKind::Unconfirmed => {
                 ("unconfirmed", "the system stalled, and the campaign ended before a longer run could confirm that")
             }
@@ -62,7 +65,7 @@ impl CutOffKind {
 
     /// Whether a single such run fails a search. The other kinds are limits of the method, or the user has accepted them.
     pub fn fails(self) -> bool {
-        matches!(self, CutOffKind::NotSimulated | CutOffKind::Unconfirmed)
+        matches!(self, CutOffKind::NotSimulated | CutOffKind::Unconfirmed | CutOffKind::Unclear)
     }
 }
 

@@ -6,6 +6,9 @@ use crate::base::words::time;
 /// Begins the part of a violation that tells its deadline. Reports print that part whole.
 pub const DEADLINE_WAS: &str = "the deadline was";
 
+/// What a violation says of a system that was late, and no more.
+pub const CAME_BACK: &str = "the system came back later";
+
 /// Why a phase gets more time. When the time is over, the first reason in this list that applies is granted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
@@ -24,8 +27,6 @@ pub enum Reason {
     Backlog,
     /// Servers have got `SIGTERM`, and have their restart still ahead.
     Grace,
-    /// A server may wait for a long timer.
-    Timer,
     /// The system's own time is over, and the clients get time to find a node that serves.
     Notice,
     /// An administrative command still runs.
@@ -48,7 +49,6 @@ impl Reason {
             Reason::Confirmation => "to confirm the stall",
             Reason::Backlog => "for a backlog",
             Reason::Grace => "for the grace period after SIGTERM",
-            Reason::Timer => "for a timer of a server",
             Reason::Notice => "for the clients to notice",
             Reason::Operator => "for an administrative command",
             Reason::Probation => "to watch a node",

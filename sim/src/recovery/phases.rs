@@ -14,7 +14,7 @@ use crate::base::time::Time;
 pub(crate) struct Limits {
     /// `heal_max`, or the `recovery` of servers.
     pub base: Time,
-    /// Whether the user has stated `recovery`. A late system then fails; otherwise it is only slow.
+    /// Whether the user has stated `recovery`.
     pub is_stated: bool,
     /// What a run adds that confirms a stall.
     pub confirmation: Time,
@@ -45,20 +45,12 @@ impl Open {
     }
 }
 
-/// How a system has missed its base time, although its run goes on.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Lateness {
-    /// The run may pass, and counts as slow.
-    Slow,
-    /// The run fails, unless it shows something worse.
-    Late,
-}
-
 /// More time for a phase.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Extension {
     pub reason: Reason,
-    pub lateness: Option<Lateness>,
+    /// Whether the system has missed its own time. The run then fails, unless it shows something worse.
+    pub is_late: bool,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -176,14 +168,10 @@ impl Phases {
         assert!(self.is_due(now), "only a phase without time gets more");
         let is_hopeless = open.is_empty() || open.of_clients == Some(Missing::LastAttempt) || self.closed_at.is_some();
         let deadline = self.deadline.as_mut().filter(|_| !is_hopeless)?;
-        let (Limits { is_stated, notice, .. }, is_overdue) = (self.limits, self.overdue_since.is_some());
+        let (notice, is_overdue) = (self.limits.notice, self.overdue_since.is_some());
         let applies = |(reason, span): &(Reason, Time)| {
-            let is_ruled_out = match reason {
-                Reason::Timer => is_stated || is_overdue,
-                // A new client would be blamed for the return of the node.
-                Reason::NewClient => open.lacks_member,
-                _ => false,
-            };
+            // A new client would be blamed for the return of the node.
+            let is_ruled_out = *reason == Reason::NewClient && open.lacks_member;
             *span > 0 && !is_ruled_out && !deadline.has(*reason)
         };
         let (reason, span) = wanted.iter().copied().chain([(Reason::Notice, notice)]).filter(applies).min()?;
@@ -192,9 +180,7 @@ impl Phases {
         if reason == Reason::Notice {
             self.overdue_since = Some(now);
         }
-        let is_late = open.is_outage() && (is_first_judgement || reason == Reason::Timer);
-        let lateness = is_late.then_some(if is_stated { Lateness::Late } else { Lateness::Slow });
-        Some(Extension { reason, lateness })
+        Some(Extension { reason, is_late: open.is_outage() && is_first_judgement })
     }
 }
 
@@ -218,10 +204,10 @@ mod tests {
     }
 
     /// Each extension until the stall, with the time at which it was granted.
-    fn extensions(mut phases: Phases, open: Open, wanted: &[(Reason, Time)]) -> Vec<(Time, Reason, Option<Lateness>)> {
+    fn extensions(mut phases: Phases, open: Open, wanted: &[(Reason, Time)]) -> Vec<(Time, Reason, bool)> {
         let next = || {
             let now = phases.end()?;
-            phases.extend(now, open, wanted).map(|it| (now, it.reason, it.lateness))
+            phases.extend(now, open, wanted).map(|it| (now, it.reason, it.is_late))
         };
         std::iter::from_fn(next).collect()
     }
@@ -276,26 +262,17 @@ mod tests {
     #[test]
     fn a_client_may_finish_its_work_but_a_system_that_does_not_serve_by_then_is_late() {
         let wanted = [(Reason::Work(0), 50), (Reason::Work(1), 50)];
-        let steps =
-            |lateness| [(100, Reason::Notice, None), (105, Reason::Work(0), lateness), (155, wanted[1].0, None)];
-        assert_eq!(extensions(healing(true), WORK, &wanted), steps(None));
-        for open in [OUTAGE, NO_MEMBER] {
-            assert_eq!(extensions(healing(true), open, &wanted), steps(Some(Lateness::Late)));
-            assert_eq!(extensions(healing(false), open, &wanted), steps(Some(Lateness::Slow)));
+        let steps = |is_late| [(100, Reason::Notice, false), (105, wanted[0].0, is_late), (155, wanted[1].0, false)];
+        assert_eq!(extensions(healing(true), WORK, &wanted), steps(false));
+        for (open, is_stated) in [(OUTAGE, true), (OUTAGE, false), (NO_MEMBER, true), (NO_MEMBER, false)] {
+            assert_eq!(extensions(healing(is_stated), open, &wanted), steps(true));
         }
     }
 
     #[test]
-    fn a_timer_extends_only_a_deadline_that_nobody_has_stated() {
-        let wanted = [(Reason::Timer, 300), (Reason::Grace, 30)];
-        assert_eq!(
-            extensions(healing(false), OUTAGE, &wanted),
-            [(100, Reason::Grace, None), (130, Reason::Timer, Some(Lateness::Slow)), (430, Reason::Notice, None)]
-        );
-        assert_eq!(
-            extensions(healing(true), OUTAGE, &wanted),
-            [(100, Reason::Grace, None), (130, Reason::Notice, None)]
-        );
+    fn the_time_of_the_system_comes_before_that_of_its_clients() {
+        let granted = extensions(healing(true), OUTAGE, &[(Reason::Grace, 30)]);
+        assert_eq!(granted, [(100, Reason::Grace, false), (130, Reason::Notice, false)]);
     }
 
     #[test]
@@ -307,12 +284,12 @@ mod tests {
     #[test]
     fn nothing_is_granted_after_a_last_attempt_or_the_end_of_the_run() {
         let failed = Open { of_clients: Some(Missing::LastAttempt), lacks_member: false };
-        assert_eq!(extensions(healing(false), failed, &[(Reason::Timer, 9)]), []);
-        assert_eq!(extensions(healing(false), Open::default(), &[(Reason::Timer, 9)]), []);
+        assert_eq!(extensions(healing(false), failed, &[(Reason::Grace, 9)]), []);
+        assert_eq!(extensions(healing(false), Open::default(), &[(Reason::Grace, 9)]), []);
         let mut phases = healing(false);
         phases.close(20);
         assert!(phases.is_due(20));
-        assert_eq!(extensions(phases, WORK, &[(Reason::Timer, 9)]), []);
+        assert_eq!(extensions(phases, WORK, &[(Reason::Grace, 9)]), []);
     }
 
     #[test]

@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+use super::modelled::Modelled;
 use super::replies::{conforms, field, no_such};
 use crate::history::budget::{Budget, GaveUp};
 use crate::history::import::{Entry, Importable, Names};
@@ -65,6 +66,7 @@ impl Model for State {
 #[derive(Clone, Debug)]
 pub struct Counter {
     is_strong: bool,
+    is_linearizable: bool,
     decrements: bool,
     initial: i128,
 }
@@ -72,12 +74,17 @@ pub struct Counter {
 impl Counter {
     /// Reads may be stale until the calm period has ended. Then every node has to return the same, complete sum.
     pub fn eventual() -> Self {
-        Counter { is_strong: false, decrements: false, initial: 0 }
+        Counter { is_strong: false, is_linearizable: false, decrements: false, initial: 0 }
     }
 
     /// Every read has to include the additions that had succeeded when it began.
     pub fn strong() -> Self {
-        Counter { is_strong: true, decrements: false, initial: 0 }
+        Counter { is_strong: true, ..Counter::eventual() }
+    }
+
+    /// One order of all operations, which respects real time, has to explain every read.
+    pub(super) fn linearizable() -> Self {
+        Counter { is_linearizable: true, ..Counter::strong() }
     }
 
     /// Clients also add negative numbers.
@@ -168,7 +175,12 @@ impl Workload for Counter {
         } else {
             converges(history, &begun)
         };
-        Verdict::worst([sums, across_reads])
+        match Verdict::worst([sums, across_reads]) {
+            Verdict::Valid if self.is_linearizable => Modelled::new(State(self.initial as i64), |_| Operation::Read)
+                .described_by(|operation, output| Counter::strong().describe(operation, output))
+                .check(history),
+            verdict => verdict,
+        }
     }
 
     fn examined(&self, history: &Calls) -> (u64, &'static str) {

@@ -98,7 +98,11 @@ fn set(level: &str) -> Set {
 }
 
 fn counter(level: &str) -> Counter {
-    if level == "eventual" { Counter::eventual() } else { Counter::strong() }
+    match level {
+        "eventual" => Counter::eventual(),
+        "strong" => Counter::strong(),
+        _ => Counter::linearizable(),
+    }
 }
 
 /// A built-in workload at a consistency level.

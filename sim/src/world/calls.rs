@@ -169,6 +169,7 @@ impl Core {
             self.coverage.call_ends(id, ending, footprint, &self.cluster_view);
         }
         self.think(id);
+        self.repeat_final_reads();
         self.prove();
         self.heal_when_quiescent();
     }

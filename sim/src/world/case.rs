@@ -122,10 +122,10 @@ impl Case {
         StepFeed::new(Recipe { seed, count, spares, heal_at: config.heal_at }, self.steps.clone())
     }
 
-    /// The case as its scenario has made it: without its failover phase and its symptoms.
+    /// The case as its scenario has made it: without its failover phase, its symptoms and the seed of its set-up.
     #[must_use]
     pub fn without_draws(&self) -> Case {
-        let servers = ServerSettings { symptoms: Symptoms::default(), ..self.servers };
+        let servers = ServerSettings { symptoms: Symptoms::default(), setup_seed: 0, ..self.servers };
         Case { servers, tests_failover: false, ..self.clone() }
     }
 

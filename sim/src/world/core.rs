@@ -35,6 +35,7 @@ use crate::invariants::guarantees::{self, Guarantees};
 use crate::invariants::{self, Checkers, Violation, diagnosis, needs};
 use crate::observers::cluster_view::ClusterView;
 use crate::observers::coverage::Coverage;
+use crate::observers::exercised::Awaited;
 use crate::observers::exercised::Exercised;
 use crate::observers::mark::Mark;
 use crate::observers::marks::Marks;
@@ -632,6 +633,7 @@ impl Core {
 
     pub(crate) fn sync(&mut self, id: ReplicaId) -> IoId {
         let Started { io, end, .. } = self.start_io(id, Work::Sync);
+        self.meet_faults(Awaited::Sync, id, id);
         let node = &mut self.nodes[id.index()];
         let (incarnation, sync) = (node.incarnation, node.device.sync());
         self.queue.push(end, Event::Sync { id, io, incarnation, sync });

@@ -134,6 +134,7 @@ impl Core {
                 self.actions_done += 1;
                 self.coverage.fault_hits(what.fault(), target);
                 self.sites.hit(what.fault());
+                self.await_effect(action, &what, target);
                 self.outcomes.acted(action, ActionOutcome::Done { at, event, target });
                 effect
             }

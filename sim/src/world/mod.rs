@@ -36,6 +36,7 @@ pub mod deployment;
 mod event;
 pub mod failover;
 mod healing;
+pub mod idle_faults;
 mod inject;
 mod message;
 mod ntp;

@@ -6,10 +6,9 @@ use crate::base::time::{SECOND, Time};
 use crate::invariants::bft::PROGRESS;
 use crate::invariants::{Violation, liveness};
 use crate::observers::cut_off::{CutOff, CutOffKind};
-use crate::observers::timing::Timing;
-use crate::recovery::deadline::Reason;
+use crate::recovery::deadline::{CAME_BACK, Reason};
 use crate::recovery::phase::RunPhase;
-use crate::recovery::phases::{Extension, Lateness, Limits, Open};
+use crate::recovery::phases::{Extension, Limits, Open};
 use crate::recovery::service::{Missing, Moment, Service, Shortfall};
 use crate::world::core::Core;
 use crate::world::deployment::Deployment;
@@ -108,7 +107,6 @@ impl Core {
         let patient = base.saturating_mul(self.run_options.patience());
         let longest = match self.deployment() {
             None => patient,
-            Some(_) if is_stated => base,
             Some(_) => patient.min((PATIENCE_MAX / self.trace.timing.speed.max(1)).max(base.saturating_mul(2))),
         };
         // Each node but one may let a client time out.
@@ -198,6 +196,18 @@ impl Core {
         (0..self.clients().0).for_each(|id| self.think(ClientId(id)));
     }
 
+    /// A call has ended. Servers that only promise to converge have the whole time of a recovery for that.
+    pub(super) fn repeat_final_reads(&mut self) {
+        if self.phase() != RunPhase::FinalReads || self.deployment().is_none() {
+            return;
+        }
+        let (now, absent, limit) = (self.now, self.lasting_faults(), self.limits().base);
+        if self.workload_clients.as_mut().is_some_and(|it| it.repeat_final_reads(now, limit, absent)) {
+            self.start_deadline();
+            (0..self.clients().0).for_each(|id| self.think(ClientId(id)));
+        }
+    }
+
     /// An event for a deadline has come. Returns whether the run goes on.
     #[cold]
     pub(super) fn passes_deadline(&mut self) -> bool {
@@ -234,23 +244,17 @@ impl Core {
                 wanted.extend(service.needs_time(&moment));
             }
         });
-        if self.workload_clients.as_ref().is_some_and(|it| it.recorder().is_none()) {
-            // Real servers nearly always have a long timer, so a workload leaves them to the run that confirms a stall.
-            let Timing { timers, speed, .. } = &self.trace.timing;
-            let longest = timers.iter().map(|it| Time::from(*it) * SECOND).rfind(|span| *span <= PATIENCE_MAX);
-            wanted.extend(longest.map(|span| (Reason::Timer, span / speed)));
-        } else if self.deployment().is_some() && !moment.phase.is_failover() {
+        let has_workload = self.workload_clients.as_ref().is_some_and(|it| it.recorder().is_some());
+        if has_workload && self.deployment().is_some() && !moment.phase.is_failover() {
             // A short `recovery` limits the outage, and not the clients' share of the workload.
             wanted.push((Reason::Work(0), self.config.heal_max.saturating_sub(self.limits().base)));
         }
         let before = self.deadline_in_words();
-        let Some(Extension { reason, lateness }) = self.recovery.phases.extend(self.now, open, &wanted) else {
+        let Some(Extension { reason, is_late }) = self.recovery.phases.extend(self.now, open, &wanted) else {
             return false;
         };
-        match lateness {
-            Some(Lateness::Slow) => self.trace.exercised.is_slow = true,
-            Some(Lateness::Late) if !moment.is_excused => self.hold_lateness(open, &before),
-            _ => {}
+        if is_late && !moment.is_excused {
+            self.hold_lateness(open, &before);
         }
         if let Some(servers) = self.deployment() {
             servers.each_service(&mut |service| service.got_time(reason));
@@ -270,7 +274,7 @@ impl Core {
             shortfall => shortfall.unwrap_or(Shortfall::Harmless),
         };
         if let Some(mut violation) = self.violation_without_deadline(shortfall) {
-            violation.seen = format!("{}; the system came back later; {deadline}", violation.seen);
+            violation.seen = format!("{}; {CAME_BACK}; {deadline}", violation.seen);
             self.hold_back(violation, YieldsTo::All);
         }
     }
@@ -292,7 +296,7 @@ impl Core {
                 Violation { invariant, rule, at, event, replicas: ReplicaSet::default(), expected, seen }
             }
             Shortfall::Undecided(why) => {
-                self.trace.cut_off.get_or_insert(CutOff::new(CutOffKind::NotSimulated, why));
+                self.trace.cut_off.get_or_insert(CutOff::new(CutOffKind::Unclear, why));
                 return None;
             }
             Shortfall::Harmless => return None,

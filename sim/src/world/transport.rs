@@ -10,6 +10,7 @@
 use crate::base::ids::ReplicaId;
 use crate::base::time::Time;
 use crate::faults::liars;
+use crate::observers::exercised::Awaited;
 use crate::observers::marks::Marks;
 use crate::observers::notes::PacketLabel;
 use crate::protocol::lie::{Field, How, LieClass};
@@ -135,7 +136,11 @@ impl Core {
         if self.checkers.sent(self.event, self.liars.has(from)) {
             self.answer_of_many(from, to, kind, &message);
         }
-        let mishap = if self.deployment().is_some() { self.nodes[from.index()].next_message.take() } else { None };
+        let mut mishap = None;
+        if self.deployment().is_some() {
+            mishap = self.nodes[from.index()].next_message.take();
+            self.meet_faults(Awaited::Packet, from, to);
+        }
         let late = if let Some(Mishap::Late(by)) = mishap { by } else { late };
         let effects = self.faults.effects();
         let leaves = if self.network.is_limited(effects) {
@@ -224,8 +229,10 @@ impl Core {
         let node = &mut self.nodes[to.index()];
         let is_stopped = self.rounds.are_running && self.rounds.stops.stop(from, to, message.kind());
         let why = if effects.cut[from.index()].has(to) || is_stopped {
+            self.meet_faults(Awaited::Packet, from, to);
             DropReason::Cut
         } else if effects.clogged[from.index()].has(to) {
+            self.meet_faults(Awaited::Packet, from, to);
             self.held.push((from, to, number, message));
             return None;
         } else if node.paused {

@@ -89,7 +89,7 @@ fn add<'a>(path: &'a Path, causes: Vec<Replayed>, arguments: &Add) -> Result<Rep
     // All links to one list share a lock.
     let target = path.canonicalize().ok().filter(|it| it.is_file()).unwrap_or_else(|| path.to_path_buf());
     let _lock = files::lock_folder_of(&target).map_err(cannot)?;
-    let mut text = if path.exists() { files::read_toml(path, "a list of known causes")? } else { String::new() };
+    let mut text = if path.exists() { files::read_to_edit(path, "a list of known causes")? } else { String::new() };
     let (mut report, name) = (Report { path, files: Vec::new(), told: String::new() }, format::path(path));
     for (file, system, cause, bugs) in causes {
         let is_new = !Known::parse(system, &text, &name)?.covers(&cause);

@@ -64,9 +64,7 @@ pub(super) fn run(line: &Line, suites: &[Suite], shares: &mut [Announced]) -> Re
         terminal::tell(&text::printable(&last_line(&codes, &rows)));
     }
     // The worst result comes first, so that a script which reads only the top of the document sees no false pass.
-    // A nightly job forgives the older bugs that a campaign finds, so they must not hide a suite that was not searched.
-    let is_finding = |code| code == exit::VIOLATION && line.is(&["fuzz"]);
-    results.sort_by_key(|(code, output)| (*code == exit::CLEAN, is_finding(*code), *code, output.is_empty()));
+    results.sort_by_key(|(code, output)| (*code == exit::CLEAN, *code, output.is_empty()));
     let mut documents = results.iter().map(|(_, output)| serde_json::from_slice::<Value>(output).ok());
     if let Some(Some(Value::Object(mut first))) = documents.next() {
         first.insert("others".into(), documents.flatten().collect());
@@ -74,7 +72,7 @@ pub(super) fn run(line: &Line, suites: &[Suite], shares: &mut [Announced]) -> Re
     }
     let is_untested = rows.iter().all(|row| row.tested.is_empty()) && rows.iter().any(|row| !row.untested.is_empty());
     let code = match results[0].0 {
-        exit::CLEAN if is_untested && !line.has("skip_elsewhere") => exit::VIOLATION,
+        exit::CLEAN if is_untested => exit::VIOLATION,
         code if are_parallel => code,
         code => unfinished(code),
     };

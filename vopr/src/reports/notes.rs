@@ -86,9 +86,8 @@ fn without_remarks(reached: &Counts) -> (Counts, String) {
     for (name, runs) in reached {
         match remark_in(name) {
             Some(remark) => {
-                let is_expected = remark.starts_with("the test failed with an expected error");
-                let why = if is_expected { "; `expected_errors` allows that only during the faults" } else { "" };
-                _ = writeln!(lines, "in {}, {}{why}", count(*runs as usize, "run", "runs"), format::printable(remark));
+                let runs = if *runs == 0 { styled(DOUBTFUL, "no run") } else { count(*runs as usize, "run", "runs") };
+                _ = writeln!(lines, "in {runs}, {}", format::printable(remark));
             }
             None => _ = stated.insert(name.clone(), *runs),
         }

@@ -31,15 +31,13 @@ impl<'a> Results<'a> {
         selection: &[Scenario],
         scenarios: &'a [ScenarioReport],
         interrupted: bool,
-        directory: Option<&Path>,
+        directory: &Path,
     ) -> Results<'a> {
         let interruption = interrupted.then_some(Check::Undecided(Doubt::Interrupted));
         let parts = scenarios.iter().map(|report| (report.name, &report.tally.unchecked));
+        let directory = Some(directory);
         let unchecked = UncheckedReport::new(exploration.system, parts, directory, |number, example| {
-            Some(
-                command(exploration, tolerance.limits, &selection[number], &example.seed.to_string())
-                    + " --save-failures",
-            )
+            Some(command(exploration, tolerance.limits, &selection[number], &example.seed.to_string()))
         });
         let check =
             unchecked.with_keys(Check::all(scenarios.iter().map(|scenario| scenario.check).chain(interruption)));
@@ -173,7 +171,7 @@ fn remarks(exploration: &Exploration, limits: Limits, scenario: &Scenario, repor
         let _ = match &report.vacuous_run {
             Some(VacuousRun { file: Some(file), .. }) => writeln!(text, "    one of them: {}", format::replay(file)),
             Some(VacuousRun { seed, .. }) => {
-                writeln!(text, "    one of them: {} --save-failures", command(exploration, limits, scenario, seed))
+                writeln!(text, "    one of them: {}", command(exploration, limits, scenario, seed))
             }
             None => Ok(()),
         };

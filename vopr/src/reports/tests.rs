@@ -108,7 +108,8 @@ fn a_single_undecided_history_is_named_in_every_report() {
     let selection = [scenarios::ScenarioType::ALL[0].create_scenario()];
     let reports = [ScenarioReport::new(&selection[0], tally, Duration::ZERO, &exploration, Vec::new())];
     assert_eq!(reports[0].verdict, ScenarioVerdict::Passed);
-    let results = Results::of_run(&exploration, &Tolerance::default(), &selection, &reports, false, None);
+    let results =
+        Results::of_run(&exploration, &Tolerance::default(), &selection, &reports, false, "failures".as_ref());
     let human = human::text(&results, false);
     assert!(human.contains("1 of 100 runs cut off"), "{human}");
     let reports = [Report::Junit, Report::Sarif, Report::Summary].map(|report| report.text(&results).unwrap());

@@ -1,8 +1,7 @@
 # vopr as a gate. It fails at a cause that @KNOWN@ does not list.
 #
 # A change gets fixed seeds and fixed numbers of runs, and is compared with its base on the best inputs of the last night.
-# The search at night has a fresh seed, and continues from the night before. It reports a new cause without failing if the
-# last accepted commit, which is that of the last green night, has the cause too.
+# The search at night has a fresh seed, and continues from the night before.
 name: vopr
 on:
   push:
@@ -62,7 +61,6 @@ jobs:
           own=$(awk -v root="($GITHUB_WORKSPACE" 'index($0, root) { print $1 }' <<< "$all")
           echo "own=$(sort -u <<< "$own" | paste -sd ,)" >> "$GITHUB_OUTPUT"
       - name: Search for an hour
-        id: search
         if: ${{ !cancelled() && steps.restore.outcome == 'success' }}
         env:
           # With the branches of these crates, the night keeps inputs that take each of them.
@@ -78,27 +76,14 @@ jobs:
             echo "::warning::The build with --vopr-edges has failed, so only states guide this search."
             unset RUSTC_WRAPPER CARGO_TARGET_DIR
           fi
-          code=0
-          @COMMAND@ fuzz --time 1h --jobs 4 || code=$?
-          [ $code = 1 ] || exit $code
-          echo "found=true" >> "$GITHUB_OUTPUT"
-      - name: Build the earlier commit
+          @COMMAND@ fuzz --time 1h --jobs 4
+      - name: Build the merge base
         id: before
-        if: github.event_name == 'pull_request' || steps.search.outputs.found
+        if: github.event_name == 'pull_request'
         run: |
-          if [ "$NIGHT" = true ]; then
-            if [ ! -s failures/accepted-commit ]; then
-              echo "::error::The findings count as new, since the cache has no accepted commit to compare with."
-              exit 1
-            fi
-            commit=$(cat failures/accepted-commit)
-          else
-            commit=$(git merge-base HEAD "origin/$GITHUB_BASE_REF")
-          fi
+          commit=$(git merge-base HEAD "origin/$GITHUB_BASE_REF")
           if ! git cat-file -e "$commit:vopr.toml"; then
             echo "::warning::Nothing is compared, since $commit has no vopr.toml."
-            # A finding of the night stays a failure.
-            [ "$NIGHT" != true ]
             exit
           fi
           git worktree add --detach ../vopr-before "$commit"
@@ -107,23 +92,15 @@ jobs:
           "$RUNNER_TEMP/before" --version
           echo "built=true" >> "$GITHUB_OUTPUT"
       - name: Restore the best inputs of the night
-        if: env.NIGHT != 'true' && steps.before.outputs.built
+        if: steps.before.outputs.built
         uses: actions/cache/restore@v5
         with:
           path: failures/heads
           key: vopr-head-
           restore-keys: vopr-head-
       - name: Compare with the merge base
-        if: env.NIGHT != 'true' && steps.before.outputs.built
+        if: steps.before.outputs.built
         run: @COMMAND@ regress --before "$RUNNER_TEMP/before" --seed 1
-      - name: Look for the findings in the last accepted commit
-        if: steps.search.outputs.found
-        run: |
-          @COMMAND@ regress --before "$RUNNER_TEMP/before" --failures failures --seed 1
-          echo "::warning::vopr found older bugs that @KNOWN@ does not list. Their files are in vopr-failures."
-      - name: Accept this commit
-        if: env.NIGHT == 'true'
-        run: git rev-parse HEAD > failures/accepted-commit
       # Plain `actions/cache` would save nothing after a finding.
       - name: Save the corpus and the findings
         if: always() && steps.restore.outcome == 'success'
@@ -137,7 +114,7 @@ jobs:
         with:
           path: failures/heads
           key: vopr-head-${{ github.run_id }}-${{ github.run_attempt }}
-      - if: failure() || steps.search.outputs.found
+      - if: failure()
         uses: actions/upload-artifact@v7
         with:
           name: vopr-failures

@@ -54,7 +54,7 @@ jobs:
       - run: echo ~/.local/bin >> "$GITHUB_PATH"
       # Install and build here what the cluster file starts.
       - name: Replay the failures that were fixed
-        if: hashFiles('@FOLDER@regressions/*.kmb') != ''
+        if: hashFiles('@FOLDER@regressions/**/*.kmb') != ''
         run: vopr repro @FOLDER@regressions
       - name: Search with a fixed seed
         if: env.NIGHT != 'true'

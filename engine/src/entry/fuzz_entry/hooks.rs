@@ -70,10 +70,13 @@ pub unsafe fn initialize(target: &str, setup: Setup, count: *mut c_int, argument
 /// Runs an input, or prints it. Returns what `LLVMFuzzerTestOneInput` does: -1 keeps an input out of the corpus.
 pub fn test_input(target: &str, input: &[u8]) -> i32 {
     let Some(file) = &*PRINT_TO else {
-        if !pace::admits(input) {
+        let is_skipped = !pace::admits(input);
+        if is_skipped && !*IS_MERGING {
             return -1;
-        }
-        if *IS_MERGING {
+        } else if is_skipped {
+            // A merge drops each input without a feature of its own, and nobody knows what this one reaches.
+            counters::publish_unique();
+        } else if *IS_MERGING {
             test(target, input, counters::publish);
         } else {
             run(target, input);

@@ -94,7 +94,9 @@ impl Child {
             let done = catch_unwind(AssertUnwindSafe(|| {
                 let run = executor.run_once(input);
                 // Uses another engine, so that state which leaks from one run into the next is detected as well.
-                if exploration.check_determinism && Engine::new(system).run(&run.case, run.options) != run.outcome {
+                if exploration.check_determinism
+                    && Engine::new(system).run(&run.case, run.options) != run.plain_outcome()
+                {
                     tally.unstable.push((seed, difference(system, &run.case.clone())));
                 }
                 if exploration.coverage {

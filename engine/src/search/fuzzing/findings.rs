@@ -80,7 +80,7 @@ impl Findings {
         // Uses a new engine, so that state which the worker's engine keeps between runs has no effect.
         let is_same = |case| {
             let again = Engine::new(system).run(case, RunOptions::PLAIN);
-            again.digest == run.outcome.digest && again.verdict == run.outcome.verdict
+            again.digest == run.outcome.digest && again.verdict == run.plain_outcome().verdict
         };
         // Most faults of a batch never become due, and would only bury the others.
         let mut short = whole.clone();

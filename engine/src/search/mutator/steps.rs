@@ -138,7 +138,7 @@ impl Steps {
             self.kept += 1;
             let plan = Rc::<[u8]>::from(plan);
             // Much of the new code in a run with faults is that of the faults.
-            let uses = if engine.faults() > 0 { 2 * USES_PER_DOUBLING } else { 0 };
+            let uses = if engine.faults().0 > 0 { 2 * USES_PER_DOUBLING } else { 0 };
             let discovery = |(place, counters)| Discovery {
                 plan: plan.clone(),
                 steps: steps.clone(),

@@ -1,6 +1,6 @@
 //! What the dry runs of a cluster have shown.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
 
 use serde::{Deserialize, Serialize};
@@ -31,12 +31,18 @@ pub(crate) struct DryRuns {
     pub speeds: [OnceLock<u8>; 2],
     /// The work of a second attempt on the same cluster, if that passes.
     pub repetition: OnceLock<Result<Work, ()>>,
+    /// Those of a short run, and of the long ones.
+    pub first_habits: OnceLock<Habits>,
     pub habits: [OnceLock<Habits>; DRY_RUNS],
+    /// For each node that takes steps, how it states its checks.
+    pub stepping: [OnceLock<Option<Stepping>>; REPLICAS_MAX],
+    /// How many turns of threads it has taken to set the nodes up.
+    pub turns_of_setup: OnceLock<u64>,
     repeatable: Mutex<BTreeMap<&'static str, bool>>,
 }
 
 /// What a command passes on to its workers. A failed dry run ends the command.
-type Passed = ([Option<DryRun>; 2], [Option<u8>; 2], Option<Result<Work, ()>>, [Option<Habits>; DRY_RUNS]);
+type Passed = ([Option<DryRun>; 2], [Option<u8>; 2], Option<Result<Work, ()>>, Option<u64>);
 
 impl DryRuns {
     /// For the commands of `[admin]` that have had their dry run, whether they succeed again and again on each node.
@@ -47,8 +53,7 @@ impl DryRuns {
     pub(crate) fn encoded(&self) -> Vec<u8> {
         let first = self.first.each_ref().map(|it| it.get()?.clone().ok());
         let speeds = self.speeds.each_ref().map(|it| it.get().copied());
-        let habits = self.habits.each_ref().map(|it| it.get().copied());
-        let passed: Passed = (first, speeds, self.repetition.get().copied(), habits);
+        let passed: Passed = (first, speeds, self.repetition.get().copied(), self.turns_of_setup.get().copied());
         serde_json::to_vec(&passed).unwrap_or_default()
     }
 
@@ -59,11 +64,11 @@ impl DryRuns {
                 own.get_or_init(|| value);
             }
         }
-        let (first, speeds, repetition, habits): Passed = serde_json::from_slice(encoded).unwrap_or_default();
+        let (first, speeds, repetition, turns): Passed = serde_json::from_slice(encoded).unwrap_or_default();
         self.first.iter().zip(first.map(|it| it.map(Ok))).for_each(fill);
         self.speeds.iter().zip(speeds).for_each(fill);
         fill((&self.repetition, repetition));
-        self.habits.iter().zip(habits).for_each(fill);
+        fill((&self.turns_of_setup, turns));
     }
 }
 
@@ -89,7 +94,7 @@ pub(crate) struct DryRun {
 }
 
 /// What the machines still do at the end of a long run without faults.
-#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Habits {
     /// How long the run was.
     pub duration: Time,
@@ -101,6 +106,35 @@ pub(crate) struct Habits {
     pub ports: [u8; REPLICAS_MAX],
     /// The depth that a good part of each machine's answers has.
     pub depths: [u8; REPLICAS_MAX],
+    pub signs: BTreeMap<Sign, Usual>,
+}
+
+/// Something that a healthy cluster may do again and again. The numbers are those of two roles, the lower one first.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Sign {
+    /// One of them answers the other.
+    Call([usize; 2]),
+    /// It answers a request of this kind.
+    Request([usize; 2], String),
+    /// A process states this `always`.
+    Check(String),
+}
+
+/// What a run without faults has shown of a sign.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Usual {
+    pub recurs: bool,
+    /// How the replies to a kind of request begin.
+    pub replies: BTreeSet<String>,
+}
+
+/// How a node that takes steps states its checks.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Stepping {
+    /// The most steps in a row without one.
+    pub gap: u32,
+    /// Whether it states one after a restart, if no step is left.
+    pub checks_after_restart: bool,
 }
 
 /// What one attempt of a test or a driver has done.
@@ -119,6 +153,9 @@ pub(crate) struct Work {
     /// Those that have answered one of its calls, and those at which one has failed.
     pub served: u8,
     pub failed: u8,
+    /// The kinds of requests that were served, and those whose last one was not, as sets of the bits of their hashes.
+    pub served_kinds: u64,
+    pub failed_kinds: u64,
     /// The depth of its deepest answer. Only a dry run knows that.
     pub depth: u8,
     /// How often it has stated an `always`, and whether any statement was broken.

@@ -7,9 +7,6 @@ use toml::{Spanned, Table, Value};
 
 use super::keys::{Keys, line_of};
 
-const LATER_KEYS: [&str; 10] =
-    ["root", "user", "ipv6", "templates", "healthy", "rollback", "restore", "own_backups", "lost_quorum", "memory"];
-
 type Entries = BTreeMap<Spanned<String>, Spanned<Value>>;
 
 #[derive(Default, Deserialize)]
@@ -34,13 +31,9 @@ pub(super) fn check(text: &str) -> Result<(), String> {
                 let entry = text.get(start..value.span().end).unwrap_or_default();
                 let is_bare = entry.starts_with(name) && text[..start].trim_end_matches([' ', '\t']).ends_with('\n');
                 let is_meant = match table {
-                    // Released files may have such an entry.
-                    _ if LATER_KEYS.contains(&&**name) => true,
-                    // `upgrade` has an error of its own, and `test` could name an operation before it was a key.
-                    "admin" => {
-                        ["upgrade", "test"].contains(&&**name) || entry.contains("{target.") || whole.contains_key(name)
-                    }
-                    "files" => name == "test" || whole.values().any(|value| mentions(value, name)),
+                    // `upgrade` has an error of its own.
+                    "admin" => name == "upgrade" || entry.contains("{target.") || whole.contains_key(name),
+                    "files" => whole.values().any(|value| mentions(value, name)),
                     _ => text.contains(&format!("${name}")) || text.contains(&format!("${{{name}}}")),
                 };
                 if is_bare && !is_meant && toml::from_str::<Keys>(entry).is_ok() {

@@ -29,7 +29,7 @@ use sim::workloads::{self, Register};
 
 pub(crate) use admin::Admin;
 use dry_runs::DryRuns;
-pub(crate) use dry_runs::{DRY_RUNS, DryRun, Habits, SetupEnd, Work};
+pub(crate) use dry_runs::{DRY_RUNS, DryRun, Habits, SetupEnd, Sign, Stepping, Usual, Work};
 pub(crate) use keys::Source;
 use keys::{Keys, Operation, Role};
 pub(crate) use placeholders::Place;
@@ -257,6 +257,15 @@ impl Cluster {
     /// The number of a machine's role. The machines behind the nodes have a role of their own.
     pub(crate) fn role_of_machine(&self, id: u8, nodes: u8) -> usize {
         if id < nodes { self.role_number(id, nodes) } else { self.roles.len() }
+    }
+
+    /// What people call the role of a machine.
+    pub(crate) fn name_of_role(&self, id: u8, nodes: u8) -> String {
+        match (id < nodes).then(|| &*self.role(id, nodes).name) {
+            None => "the driver".into(),
+            Some("") => "the nodes".into(),
+            Some(name) => format!("`{name}`"),
+        }
     }
 
     pub(crate) fn role(&self, id: u8, nodes: u8) -> &Role {

@@ -108,7 +108,10 @@ impl Cluster {
             let files = named.iter().chain(&words).filter(|it| it.starts_with(HERE) || it.starts_with("./"));
             let texts = files.filter_map(|file| self.root(place).shell_script(&Path::new(HERE).join(file)));
             let of_files: Vec<_> = texts.flat_map(|text| shell::programs(&text)).collect();
-            let plain = named.into_iter().chain(of_files).filter(|name| !name.contains('/'));
+            named.extend(of_files);
+            let path = |name: &String| if name.contains('/') { Path::new(HERE).join(name) } else { name.into() };
+            let of_env: Vec<_> = named.iter().filter_map(|it| self.root(place).program_behind_env(&path(it))).collect();
+            let plain = named.into_iter().chain(of_env).filter(|name| !name.contains('/'));
             programs.entry(self.root_name(place)).or_default().extend(plain);
         }
         let path = |(root, names): (Option<String>, _)| self.roots[&root].search_path(&names).map(|path| (root, path));

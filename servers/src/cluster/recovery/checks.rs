@@ -13,6 +13,7 @@ use sim::recovery::service::{Missing, Moment, Service, Shortfall};
 use sim::{ReplicaId, ReplicaSet, Time};
 
 use super::setting::Setting;
+use super::signs::{Lost, Signs};
 use crate::model::calls::CallNews;
 
 const NEEDS_RESTART: &str = "the driver works again only after a restart";
@@ -62,6 +63,10 @@ pub(in crate::cluster) struct Steps {
     pub is_done: bool,
     /// If the driver has ended after its last step without the checks that it states then: the depth of their answers.
     pub lacks_last_checks: Option<u8>,
+    /// The nodes that have ended after their last step without the checks that they state in a dry run.
+    pub unchecked: ReplicaSet,
+    /// For each machine, how often it has asked for a step since its last check.
+    pub since_check: [u32; REPLICAS_MAX],
     /// When each machine was last told that no step is left.
     pub last_end: [Time; REPLICAS_MAX],
 }
@@ -97,6 +102,7 @@ enum Lack {
     CheckAfterFaults(ReplicaId),
     /// The machine has got no answer of the usual depth.
     Answer(ReplicaId),
+    Sign(Lost),
 }
 
 #[derive(Clone)]
@@ -110,6 +116,7 @@ pub(in crate::cluster) struct Checks {
     /// Whether the driver has sent or received anything.
     pub is_driven: bool,
     pub steps: Steps,
+    pub signs: Signs,
     driver: Driver,
     /// When the faults ended, and since when answers and checks count for this phase.
     healed_at: Option<Time>,
@@ -129,6 +136,7 @@ impl Checks {
         let (machines, steps, driver, healed_at, counts_from, last_ending) = Default::default();
         let (has_check, is_driven, progressed_at) = (false, false, 0);
         Checks {
+            signs: Signs::new(setting.clone()),
             setting,
             rules,
             machines,
@@ -159,6 +167,7 @@ impl Checks {
     /// A machine has stated a check. Only an `always` has a `name`, since other checks need not be reached.
     pub(crate) fn stated(&mut self, id: ReplicaId, name: Option<u64>, is_unprompted: bool, now: Time) {
         let depth = self.counts(now).then(|| self.answers_of(id).in_phase);
+        self.steps.since_check[id.index()] = 0;
         let machine = &mut self.machines[id.index()];
         (self.has_check, machine.is_silent, machine.held_again) = (true, false, depth);
         let Some(name) = name else { return };
@@ -190,12 +199,19 @@ impl Checks {
         let machine = &mut self.machines[id.index()];
         machine.is_silent = machine.held_again.is_none();
         machine.held.clear();
+        self.steps.unchecked = self.steps.unchecked.without(ReplicaSet(1 << id.0));
     }
 
     /// What the machines have shown in this phase no longer counts.
     pub(crate) fn forget(&mut self) {
         self.machines.iter_mut().for_each(|machine| (machine.held_again, machine.recurred) = (None, None));
         self.answers.iter_mut().for_each(|answers| answers.in_phase = 0);
+        self.signs.forget();
+    }
+
+    /// Whether the machine has stated no check since its servers were restarted.
+    pub(crate) fn is_silent(&self, id: ReplicaId) -> bool {
+        self.machines[id.index()].is_silent
     }
 
     /// Whether a check of the machine has held in this phase, after an answer of this depth.
@@ -286,7 +302,25 @@ impl Checks {
         self.is_endless(id, moment).then_some(lack)
     }
 
+    /// The sign of life that has not recurred. Processes that have done their steps owe none.
+    fn lost_sign(&self, moment: &Moment) -> Option<Lost> {
+        (!self.steps.is_done).then(|| self.signs.lost(moment, self.healed_at.unwrap_or(0))).flatten()
+    }
+
+    /// The same in words.
+    pub(crate) fn lack_of_signs(&self, moment: &Moment) -> Option<Shortfall> {
+        self.lost_sign(moment).map(|lost| self.signs.shortfall(lost, moment))
+    }
+
+    pub(crate) fn lacks_signs(&self, moment: &Moment) -> bool {
+        self.lost_sign(moment).is_some()
+    }
+
     fn lack(&self, moment: &Moment) -> Option<Lack> {
+        self.lack_of_any_service(moment).or_else(|| self.lost_sign(moment).map(Lack::Sign))
+    }
+
+    fn lack_of_any_service(&self, moment: &Moment) -> Option<Lack> {
         if moment.is_excused || !moment.phase.is_recovery() {
             return None;
         }
@@ -294,8 +328,10 @@ impl Checks {
         if let Some(rule) = self.lasting_error(moment.now).filter(|_| self.rules.driver_must_work) {
             return Some(Lack::WorkingDriver(rule));
         }
-        let Steps { unfinished, is_done, lacks_last_checks, .. } = self.steps;
-        if lacks_last_checks.is_some_and(|depth| !is_done && !self.has_held(driver, depth)) {
+        let Steps { unfinished, is_done, lacks_last_checks, unchecked, .. } = self.steps;
+        if let Some(id) = unchecked.without(excused).iter().next() {
+            return Some(Lack::CheckAfterFaults(id));
+        } else if lacks_last_checks.is_some_and(|depth| !is_done && !self.has_held(driver, depth)) {
             return Some(Lack::CheckAfterFaults(driver));
         } else if is_done || !unfinished.is_empty() {
             return unfinished.without(excused).iter().next().map(Lack::Steps);
@@ -353,6 +389,7 @@ impl Checks {
 
 impl Service for Checks {
     fn begin(&mut self, moment: &Moment) {
+        self.signs.begin(moment);
         if !moment.phase.is_recovery() {
             return;
         }
@@ -387,6 +424,7 @@ impl Service for Checks {
             }
             // Without a fault, the run is only vacuous.
             (None, _) => return Shortfall::Harmless,
+            (Some(Lack::Sign(lost)), _) => return self.signs.shortfall(lost, moment),
             (Some(Lack::FirstCheck), _) if !moment.has_faults => return Shortfall::Harmless,
             (Some(Lack::FirstCheck), _) => (NO_CHECK, "no process had stated a check".into()),
             (Some(Lack::WorkingDriver(rule)), _) => (rule, "the driver still failed".into()),

@@ -195,7 +195,7 @@ impl Members {
         }
         // Only some nodes of a role may have a port, such as the leader.
         let fewest = |ports: &dyn Fn(ReplicaId) -> u8| self.setting.peers(id).iter().map(ports).min().unwrap_or(0);
-        let lack = |habits: Option<Habits>| {
+        let lack = |habits: Option<&Habits>| {
             let is_on_probation = |life| moment.now < member.started_at + life * 3 / 2 + SECOND / self.setting.speed;
             let seen = fewest(&|peer| self.all[peer.index()].most_ports);
             let usual = habits.map_or(seen, |habits| seen.min(fewest(&|peer| habits.ports[peer.index()])));

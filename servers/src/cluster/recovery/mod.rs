@@ -5,6 +5,7 @@
 //! |---|---|
 //! | `members` | each undamaged node runs, listens and is healthy |
 //! | `checks` | a driver or a program gets answers, and its checks hold again |
+//! | `signs` | what recurs without faults recurs again. It is a part of `checks` |
 //! | `test` | the test ends, and passes |
 //! | `final_check` | the command `final` succeeds |
 //! | `operation` | the operator finishes, and the commands of `[admin]` succeed |
@@ -17,5 +18,6 @@ pub(super) mod members;
 pub(super) mod operation;
 pub(super) mod outage;
 pub(super) mod setting;
+pub(super) mod signs;
 pub(super) mod state;
 pub(super) mod test;

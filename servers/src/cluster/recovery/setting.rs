@@ -10,14 +10,18 @@ use crate::cluster::file::{DryRun, Habits};
 /// A long dry run costs a set-up. So it is asked only for what is still missing after this time.
 const PATIENCE: Time = 5 * SECOND;
 
-/// Makes a dry run that goes well beyond this time of the machines' clocks.
-pub(in crate::cluster) type LongDryRun = Box<dyn Fn(Time) -> Habits>;
+/// Makes a dry run that goes well beyond this time of the machines' clocks, or else a short one.
+pub(in crate::cluster) type LongDryRun = Box<dyn Fn(Option<Time>) -> &'static Habits>;
 
 pub(in crate::cluster) struct Setting {
     pub nodes: u8,
     /// For each machine, the number of its role. The driver's machine has a role of its own.
     pub roles: Vec<usize>,
+    /// For each machine, its name and that of its role.
     pub names: Vec<String>,
+    pub names_of_roles: Vec<String>,
+    /// Whether some roles may keep calling each other, apart from a test and a workload.
+    pub has_calls: bool,
     /// How many times as fast as the world's time the machines' clocks run.
     pub speed: Time,
     /// In the world's time: the time for a recovery, and that for an administrative command.
@@ -32,9 +36,13 @@ pub(in crate::cluster) struct Setting {
 
 impl Setting {
     /// What the cluster still does at this time of the world without faults; `None` while it is too early to ask.
-    pub(crate) fn habits(&self, moment: &Moment, until: Time) -> Option<Habits> {
+    pub(crate) fn habits(&self, moment: &Moment, until: Time) -> Option<&'static Habits> {
         let patience = (PATIENCE / self.speed).min(self.recovery / 2);
-        (moment.now - moment.since >= patience).then(|| (self.long_dry_run)(until * self.speed))
+        (moment.now - moment.since >= patience).then(|| (self.long_dry_run)(Some(until * self.speed)))
+    }
+
+    pub(crate) fn name_of_role(&self, role: usize) -> &str {
+        self.roles.iter().position(|own| *own == role).map_or("a role", |id| &self.names_of_roles[id])
     }
 
     /// The machines that have the role of this one.
@@ -58,10 +66,13 @@ impl Setting {
 impl Setting {
     /// A database, two nodes of a service, and a driver, which have these habits.
     pub(crate) fn of_shop(habits: Habits) -> std::rc::Rc<Setting> {
+        let habits = &*Box::leak(Box::new(habits));
         std::rc::Rc::new(Setting {
             nodes: 3,
             roles: vec![0, 1, 1, 2],
             names: ["db", "api-0", "api-1", "driver"].map(String::from).into(),
+            names_of_roles: ["db", "api", "api", "driver"].map(String::from).into(),
+            has_calls: true,
             speed: 1,
             recovery: 60 * SECOND,
             command_max: 10 * SECOND,

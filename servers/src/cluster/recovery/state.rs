@@ -54,6 +54,8 @@ impl Recovery {
             nodes,
             roles: (0..machines).map(|id| cluster.role_of_machine(id, nodes)).collect(),
             names: (0..machines).map(|id| cluster.roster.name(id)).collect(),
+            names_of_roles: (0..machines).map(|id| cluster.name_of_role(id, nodes)).collect(),
+            has_calls: keys.driver.is_some() && !keys.is_test || cluster.role_of_machine(nodes - 1, nodes) > 0,
             speed,
             recovery: if keys.recovery.is_some() { own } else { own.max(shape.heal_max) },
             command_max: cluster.command_max() / speed,
@@ -65,7 +67,7 @@ impl Recovery {
         let of_checks = checks::Rules {
             has_driver: keys.has_driver(),
             has_final: keys.final_check.is_some(),
-            driver_must_work: !keys.driver_may_fail && (expected.is_some() || keys.final_check.is_none()),
+            driver_must_work: !keys.driver_may_fail,
         };
         let of_test = test::Rules {
             can_repeat: expected.is_some(),

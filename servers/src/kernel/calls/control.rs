@@ -93,6 +93,12 @@ impl Machine {
                 let size = if request == libc::TCGETS { 36 } else { 44 };
                 return Ok(self.memory().write(argument, &[0; 44][..size]).map(|()| 0)?);
             }
+            // musl asks this to learn whether it has to write line by line. The rows and the columns are wide enough
+            // for a logger not to wrap a stated check.
+            (libc::TIOCGWINSZ, kind) if self.is_line_buffered(kind) => {
+                let size = [24_u16, 250, 0, 0].map(u16::to_le_bytes);
+                return Ok(self.memory().write(argument, size.as_flattened()).map(|()| 0)?);
+            }
             // No other file is a terminal, and the file system has neither flags nor shared blocks.
             (
                 libc::TCGETS..=libc::TIOCSWINSZ | libc::TCGETS2 | libc::FS_IOC_GETVERSION | libc::FS_IOC_GETFLAGS,

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::net::SocketAddrV4;
 
 use crate::kernel::{Id, Kind, Machine, Wait, name_of};
-use crate::model::calls::CallNews;
+use crate::model::calls::News;
 use crate::model::tcp::Phase;
 
 /// A process that waits.
@@ -41,7 +41,7 @@ impl Machine {
     }
 
     /// What has happened to its calls since it was asked last, each with the server's machine.
-    pub(crate) fn take_calls(&mut self) -> Vec<(u8, CallNews)> {
+    pub(crate) fn take_calls(&mut self) -> Vec<(u8, News)> {
         std::mem::take(&mut self.network.calls)
     }
 

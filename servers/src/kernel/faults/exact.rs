@@ -89,7 +89,9 @@ impl Machine {
         let thread = self.thread();
         let begins = matches!(thread.wait, Wait::Turn) && thread.written == 0;
         let step = thread.step.clone().filter(|_| begins);
+        let is_spared = step.as_ref().is_some_and(|step| self.needs_no_room_on_ext4(step));
         let fits = |fault: &Exact| match &step {
+            Some(_) if is_spared && matches!(fault, Exact::NoSpace | Exact::ShortWrite) => false,
             Some(step) => fault.fits(step, is_at_site),
             None => is_at_site && matches!(fault, Exact::Hold(_)),
         };
@@ -136,6 +138,7 @@ impl Machine {
                 self.take_stores(inode, WHOLE)?;
                 let scope = if self.thread().call.number == libc::SYS_fdatasync { Scope::Data } else { Scope::All };
                 self.files.end_sync(self.files.begin_sync(inode, scope), false);
+                self.note_failed_sync();
                 self.fail(&step.words, Errno::IO)
             }
             _ => self.fail(&step.words, Errno::IO),

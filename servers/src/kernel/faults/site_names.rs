@@ -2,6 +2,8 @@
 //!
 //! Scenario files and failure files have these names, so a change here changes what they mean.
 
+use scenarios::log_lines::{behind_prefix, plain_words};
+
 use crate::kernel::{DATA, TEMPORARY};
 
 /// The most words of a log line in a name.
@@ -32,12 +34,16 @@ pub(in crate::kernel) fn kind_of_file(path: &[u8]) -> Option<String> {
     Some(format!("`{}`", parts.map(part).collect::<String>()))
 }
 
-/// The first words of a log line that have no digit. In a structured line, they begin at its message.
-pub(in crate::kernel) fn of_line(line: &str) -> Option<String> {
+/// The first words of a log line that have no digit: those of its message, and those with the logger's prefix, which
+/// stored plans have. In a structured line, both begin at its message.
+pub(in crate::kernel) fn of_line(line: &str) -> Option<[String; 2]> {
     let message = ["\"msg\":", "\"message\":", " msg="].iter().find_map(|key| Some(line.split_once(key)?.1));
-    let words = message.unwrap_or(line).split(|symbol: char| !symbol.is_ascii_alphanumeric() && symbol != '_');
-    let words: Vec<_> = words.filter(|word| word.len() > 1 && !has_digit(word)).take(WORDS_MAX).collect();
-    (!words.is_empty()).then(|| format!("the line `{}`", words.join(" ")))
+    let name = |text| {
+        let words: Vec<_> = plain_words(text).take(WORDS_MAX).collect();
+        (!words.is_empty()).then(|| format!("the line `{}`", words.join(" ")))
+    };
+    let whole = name(message.unwrap_or(line))?;
+    Some([name(message.unwrap_or_else(|| behind_prefix(line))).unwrap_or_else(|| whole.clone()), whole])
 }
 
 /// A send, with the first word of its bytes if they begin like a line of a text protocol.
@@ -76,8 +82,11 @@ mod tests {
     #[test]
     fn a_line_is_named_by_its_words() {
         let plain = "2000-01-01 00:00:01.5 I | raft: 8e9e05c5 became leader at term 2";
-        assert_eq!(of_line(plain).unwrap(), "the line `raft became leader at term`");
-        assert_eq!(of_line(r#"{"level":"info","msg":"saved snapshot","n":3}"#).unwrap(), "the line `saved snapshot`");
+        assert_eq!(of_line(plain).unwrap()[0], "the line `raft became leader at term`");
+        assert_eq!(
+            of_line(r#"{"level":"info","msg":"saved snapshot","n":3}"#).unwrap()[0],
+            "the line `saved snapshot`"
+        );
         assert_eq!(of_line("12 34 -"), None);
     }
 

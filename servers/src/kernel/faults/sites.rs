@@ -41,7 +41,8 @@ pub(in crate::kernel) struct NodeStep {
 #[derive(Clone)]
 pub(in crate::kernel) struct Line {
     site: Label,
-    words: String,
+    /// Its [two names](site_names::of_line).
+    words: [String; 2],
     /// How many more steps belong to it.
     steps: u8,
 }
@@ -122,10 +123,13 @@ impl Machine {
 
     /// Whether an action waits for this step. A stored one may name a random file without a `*`.
     fn is_awaited(&self, words: &str) -> bool {
-        let line = self.threads[&self.current].line.as_ref().map(|line| format!(" that follows {}", line.words));
-        let names = |end: &str| ["before", "after"].map(|side| Label::without_text(&format!("{side} {words}{end}")));
-        let names = [names(""), names(&line.unwrap_or_default())];
-        self.entries.awaited.iter().any(|(site, _)| names.as_flattened().contains(site))
+        let lines = self.threads[&self.current].line.iter().flat_map(|line| &line.words);
+        let mut ends = lines.map(|line| format!(" that follows {line}")).chain([String::new()]);
+        ends.any(|end| ["before", "after"].iter().any(|side| self.awaits(&format!("{side} {words}{end}"))))
+    }
+
+    fn awaits(&self, site: &str) -> bool {
+        self.entries.awaited.iter().any(|(awaited, _)| *awaited == Label::without_text(site))
     }
 
     fn name_file(&mut self, path: &[u8]) -> Option<String> {
@@ -153,21 +157,25 @@ impl Machine {
             self.visit(SiteKind::Line, false, &format!("the cue `{cue}`"));
         } else if is_log
             && self.is_server()
-            && let Some(words) = site_names::of_line(line)
+            && let Some([words, with_prefix]) = site_names::of_line(line)
         {
-            self.visit(SiteKind::Line, false, &words);
+            let is_stored = words != with_prefix && self.awaits(&format!("after {with_prefix}"));
+            self.visit(SiteKind::Line, false, if is_stored { &with_prefix } else { &words });
+            self.thread().line.iter_mut().for_each(|line| line.words = [words.clone(), with_prefix.clone()]);
         }
     }
 
     fn visit(&mut self, site_kind: SiteKind, is_before: bool, words: &str) -> bool {
         let name = format!("{} {words}", if is_before { "before" } else { "after" });
-        let (mut site, last) = (Site::new(Label::of(&name), site_kind, is_before), &mut self.thread().line);
+        let mut site = Site::new(Label::of(&name), site_kind, is_before);
         if site_kind == SiteKind::Line {
-            *last = Some(Line { site: site.name, words: words.into(), steps: STEPS_OF_A_LINE });
-        } else if let Some(line) = last.as_mut().filter(|line| line.steps > 0) {
+            let words = [words.into(), words.into()];
+            self.thread().line = Some(Line { site: site.name, words, steps: STEPS_OF_A_LINE });
+        } else if let Some(line) = self.thread().line.as_mut().filter(|line| line.steps > 0) {
+            let [own, with_prefix] = line.words.each_ref().map(|words| format!("{name} that follows {words}"));
             site.line = Some(line.site);
-            site.name_with_line = Some(Label::of(&format!("{name} that follows {}", line.words)));
             line.steps -= u8::from(!is_before);
+            site.name_with_line = Some(Label::of(if self.awaits(&with_prefix) { &with_prefix } else { &own }));
         }
         let stops = self.sites.arrive(site);
         if stops {

@@ -42,6 +42,10 @@ impl Races {
         !self.held.is_empty()
     }
 
+    pub(crate) fn held_functions(&self) -> impl Iterator<Item = Label> {
+        self.held.values().map(|(function, _)| *function)
+    }
+
     pub(super) fn watches(&self, function: Label) -> bool {
         self.rules.orders.watches && self.seen.get(&function).map_or(self.seen.len() < SEEN_MAX, |it| it.1 < VISITS_MAX)
     }

@@ -69,14 +69,14 @@ impl Machine {
         None
     }
 
-    /// These commands go on after a stop. Even without a handler, that ends the waits which signal(7) lists. Returns
+    /// These processes go on after a stop. Even without a handler, that ends the waits which signal(7) lists. Returns
     /// whether there was one.
-    pub(crate) fn interrupt_after_stop(&mut self, commands: &[Id]) -> bool {
+    pub(crate) fn interrupt_after_stop(&mut self, processes: &[Id]) -> bool {
         let always = [S::epoll_wait, S::epoll_pwait, S::epoll_pwait2, S::rt_sigtimedwait];
         let receiving = [S::accept, S::accept4, S::recvfrom, S::recvmsg, S::recvmmsg, S::read, S::readv];
         let sending = [S::connect, S::sendto, S::sendmsg, S::sendmmsg, S::write, S::writev];
         let mut has_interrupted = false;
-        for thread in self.threads.values_mut().filter(|it| commands.contains(&self.tasks[&it.process].command)) {
+        for thread in self.threads.values_mut().filter(|it| processes.contains(&it.process)) {
             let is_in = |calls: &[S]| calls.iter().any(|call| *call as i64 == thread.call.number);
             // Only the timeout of a socket gives these calls a deadline.
             let is_timed = thread.deadline.is_some() && (is_in(&receiving) || is_in(&sending));

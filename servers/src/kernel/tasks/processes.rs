@@ -264,6 +264,9 @@ impl Machine {
         let (family, code) = (task.family, if stops { CLD_STOPPED } else { CLD_CONTINUED });
         let user = task.credentials.user.real;
         self.tell_parent(Change { process, user, family, code, status: signal });
+        if !stops {
+            self.interrupt_after_stop(&[process]);
+        }
     }
 
     fn tell_parent(&mut self, change: Change) {

@@ -133,6 +133,10 @@ impl Node {
 }
 
 impl Files {
+    pub(crate) fn file_system(&self) -> FileSystem {
+        self.file_system
+    }
+
     /// Chooses what syncs guarantee from now on.
     pub fn set_file_system(&mut self, file_system: FileSystem) {
         self.file_system = file_system;

@@ -181,7 +181,9 @@ impl Node {
                         () if draw(Draw::AtPage, 2) == 0 && end.next_multiple_of(PAGE) < start + bytes.len() => {
                             end.next_multiple_of(PAGE)
                         }
-                        () => end,
+                        () if is_posix => end,
+                        // Later records of this size lie across the end of a page only at these places.
+                        () => end - end % (1 << (bytes.len() | PAGE).trailing_zeros()),
                     }
                 }
                 _ => 0,
@@ -317,7 +319,7 @@ mod tests {
         files.write(inode, 1, b"ab".into());
         let early = files.begin_sync(inode, Scope::All);
         files.write(inode, 3, b"c".into());
-        assert_eq!(fates(&files), ["x", "xa", "xab", "xabc"]);
+        assert_eq!(fates(&files), ["x", "xa", "xab", "xabc"], "a page may end behind any even number of bytes");
         files.end_sync(early, true);
         assert_eq!(fates(&files), ["xab", "xabc"]);
         files.set_file_system(FileSystem::Posix);
@@ -330,6 +332,19 @@ mod tests {
             let (mut files, inode) = synced(file_system, b"");
             files.write(inode, 0, b"ab".into());
             assert_eq!(fates(&files).contains(&"a".into()), is_torn);
+        }
+    }
+
+    #[test]
+    fn only_under_posix_a_record_is_torn_where_no_page_can_end() {
+        for (file_system, size, lengths) in [
+            (FileSystem::Ext4, 4, &[4, 8][..]),
+            (FileSystem::Ext4, 6, &[6, 8, 10, 12]),
+            (FileSystem::Posix, 4, &[4, 5, 6, 7, 8]),
+        ] {
+            let (mut files, inode) = synced(file_system, &vec![b'.'; size]);
+            files.write(inode, size, vec![b'n'; size]);
+            assert_eq!(Vec::from_iter(fates(&files).iter().map(String::len).collect::<BTreeSet<_>>()), lengths);
         }
     }
 

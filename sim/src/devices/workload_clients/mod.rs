@@ -446,6 +446,19 @@ impl WorkloadClients {
         self.all.iter_mut().for_each(|client| client.unasked = client.unasked.max(least));
     }
 
+    /// If only the final reads are wrong, and the nodes have had less than `limit` to converge, these reads become
+    /// ordinary ones, and new ones follow after a pause. Returns whether they do.
+    pub(crate) fn repeat_final_reads(&mut self, now: Time, limit: Time, lasting: ReplicaSet) -> bool {
+        let waited = self.calm.map_or(limit, |(begin, _)| now - begin);
+        let may_lag = self.finished() && waited < limit && self.recorder().is_some_and(Record::is_about_each_node);
+        if !(may_lag && self.settings.recorder.as_mut().is_some_and(|it| it.drop_early_final_reads())) {
+            return false;
+        }
+        self.silent_until = now + waited.max(self.timing.timeout).min(limit - waited).min(limit / 2);
+        self.begin_final_reads(lasting);
+        true
+    }
+
     /// The calm period has ended. The nodes `lasting` have a fault for good.
     fn begin_final_reads(&mut self, lasting: ReplicaSet) {
         let needs_each_node = self.settings.need_each_node();

@@ -59,13 +59,9 @@ fn rule(words: &str, place: &str) -> &'static str {
     if place.is_empty() { ANY } else { kept(format!("{ANY} at {place}: {}", message(words))) }
 }
 
-/// The rule that a process breaks which ends as these words say, such as `a node ended with exit code 1: KeyError: 7`.
+/// The same text for the rest of the program, or [`ANY`] if there are too many.
 #[doc(hidden)]
-pub fn rule_of_ending(words: &str) -> &'static str {
-    kept(message(words))
-}
-
-fn kept(rule: String) -> &'static str {
+pub fn kept(rule: String) -> &'static str {
     static RULES: Mutex<BTreeSet<&'static str>> = Mutex::new(BTreeSet::new());
     let Ok(mut rules) = RULES.lock() else { return ANY };
     match rules.get(rule.as_str()) {
@@ -157,7 +153,7 @@ mod tests {
     fn the_former_name_of_the_ending_of_a_server_still_matches() {
         let matches = |line: &str, error: &str| {
             let former = rule(&format!("a node ended with exit code 1: {line}"), "door/src/system/replica.rs:7");
-            is_same(&stable(former), rule_of_ending(&format!("a node ended with exit code 1{error}")))
+            is_same(&stable(former), &message(&format!("a node ended with exit code 1{error}")))
         };
         assert!(matches("KeyError: 7", ": KeyError: 8") && matches("log gap", ": raft/src/log.rs: log gap"));
         assert!(matches("\t/a.go:1 +0x2", ": panic: log gap") && matches("bye", ""));

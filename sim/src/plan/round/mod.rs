@@ -6,6 +6,7 @@
 //!
 //! A round names replicas by their roles and its end by a kind of step, so it keeps its sense when the system changes a little.
 
+mod group_text;
 mod packed;
 mod words;
 
@@ -93,6 +94,7 @@ impl Default for Round {
 
 /// Some replicas. The world finds out which when the round begins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(remote = "Self")]
 #[non_exhaustive]
 pub enum Group {
     /// No replica.

@@ -57,7 +57,7 @@ pub(crate) fn run_if(
         return command(&kmb, kmb.clock());
     }
     Engine::for_case(&kmb.case)?;
-    exit_code(file, &start(&kmb, None, limits.of_a_run(), &AtomicBool::new(false))?)
+    exit_code(file, &start(&kmb, Handed::default(), limits.of_a_run(), &AtomicBool::new(false))?)
 }
 
 /// The same for a command that makes many runs, in processes of its own that it watches. It is told when the
@@ -77,7 +77,7 @@ pub(crate) fn run_many(
     let kmb = read_kmb(file)?;
     Engine::for_case(&kmb.case)?;
     let limits = Limits { time: None, megabytes: limits.memory_limit };
-    exit_code(file, &start(&kmb, None, limits, &stop)?)
+    exit_code(file, &start(&kmb, Handed::default(), limits, &stop)?)
 }
 
 /// The file with the case that shows its violation today, which may differ if an earlier revision wrote it.
@@ -92,10 +92,11 @@ pub(crate) fn restored(kmb: &Failure) -> Result<Failure, Error> {
 }
 
 /// Runs this very command line in another process.
-pub(crate) fn start(kmb: &Failure, record: Option<&Path>, limits: Limits, stop: &AtomicBool) -> Result<Ending, Error> {
+pub(crate) fn start(kmb: &Failure, handed: Handed<'_>, limits: Limits, stop: &AtomicBool) -> Result<Ending, Error> {
     let cannot = |error: std::io::Error| Error::Io(format!("cannot start a process: {error}; try again"));
     let bytes = kmb.encode_as_it_is().map_err(|error| Error::usage(error.to_string()))?;
-    let mut command = subprocess::command(record).map_err(cannot)?;
+    let mut command = subprocess::command(handed.record).map_err(cannot)?;
+    command.env(IS_REGRESSION, handed.is_regression.to_string());
     match terminal::columns() {
         Some(columns) => command.env(terminal::COLUMNS, columns.to_string()),
         None => command.env_remove(terminal::COLUMNS),
@@ -116,6 +117,21 @@ pub(crate) fn start(kmb: &Failure, record: Option<&Path>, limits: Limits, stop: 
         subprocess::Ending::Exceeded(excess) => Ending::Exceeded(excess),
         subprocess::Ending::Died(status) => Ending::Died(crash.words(status)),
     })
+}
+
+/// What the other process has to know besides the content of the file.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Handed<'a> {
+    /// The file that it may write.
+    pub record: Option<&'a Path>,
+    pub is_regression: bool,
+}
+
+const IS_REGRESSION: &str = "VOPR_IS_REGRESSION";
+
+/// Whether the file that this process was started for is among the regressions.
+pub(crate) fn is_regression() -> bool {
+    std::env::var_os(IS_REGRESSION).is_some_and(|it| it == "true")
 }
 
 /// The failure file that this process was started for.

@@ -52,7 +52,7 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
         if matches!(common.format, Format::Human)
             && lacks_its_verdict(&kmb)
             && let guard::Ending::Exited(code, output) =
-                guard::start(&kmb, None, arguments.limits.of_a_run(), &AtomicBool::new(false))?
+                guard::start(&kmb, guard::Handed::default(), arguments.limits.of_a_run(), &AtomicBool::new(false))?
         {
             return guard::print_output(code, &output);
         }

@@ -88,7 +88,7 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     let (mut done, mut longer) = (Done::default(), Vec::new());
     let (all, scaffold) = if kimberlite::is_checkout(root) {
         no_kind(arguments, "vopr has the adapter of Kimberlite")?;
-        let with_launcher = kimberlite::with_launcher(&files::read_toml(&manifest, "a manifest")?, &manifest)?;
+        let with_launcher = kimberlite::with_launcher(&files::read_to_edit(&manifest, "a manifest")?, &manifest)?;
         // Their builds with --locked would fail if the lock file lacked the new member.
         let lock = fs::read_to_string(root.join("Cargo.lock")).ok();
         let lock = lock.and_then(|lock| lock_file::with_member(&lock, "vopr-launcher"));

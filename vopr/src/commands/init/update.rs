@@ -38,7 +38,7 @@ pub(super) fn record(all: &Files) -> (String, String) {
 
 fn read(root: &Path, name: &str) -> Result<Option<String>, Error> {
     let path = root.join(name);
-    path.exists().then(|| files::read_toml(&path, "a generated file")).transpose()
+    path.exists().then(|| files::read_to_edit(&path, "a generated file")).transpose()
 }
 
 fn hashes(record: &str) -> BTreeMap<&str, &str> {

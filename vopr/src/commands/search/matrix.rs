@@ -122,7 +122,7 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
             bug.map_or(String::new(), |bug| format!(" --bug {bug}")),
         );
         let (program, seed) = (engine::base::format::program(), example.seed);
-        Some(format!("{program} run --scenario {scenario} --seed {seed} --iterations 1{system}{bug} --save-failures"))
+        Some(format!("{program} run --scenario {scenario} --seed {seed} --iterations 1{system}{bug}"))
     });
     let report = Report { matrix: &matrix, cells: &cells, unchecked, untested, interrupted };
     let mut written: Vec<_> = arguments.outputs.iter().map(|(path, kind)| report.save(path, *kind)).collect();

@@ -1,7 +1,7 @@
 //! `vopr run`: explores the scenarios at random.
 
 use std::collections::BTreeSet;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::atomic::Ordering;
 
 use clap::Args;
@@ -41,7 +41,7 @@ use engine::stored::known::Known;
 #[command(after_help = "\
 Examples:
   vopr run --iterations 100                                  run every scenario 100 times
-  vopr run --scenario crash_during_commit --save-failures    run one scenario, and save its failures
+  vopr run --scenario crash_during_commit                    run one scenario
   vopr run --phase 1 --bug view-change-stale-log             check that a planted bug is caught")]
 #[allow(clippy::struct_excessive_bools)] // Flags are what a command line has.
 pub(crate) struct Arguments {
@@ -60,15 +60,11 @@ pub(crate) struct Arguments {
     /// Inject only faults of these classes
     #[arg(long, value_enum, value_delimiter = ',', value_name = "CLASSES")]
     faults: Option<Vec<FaultClass>>,
-    /// Save failures as .kmb files, up to three for each cause and scenario. Also saves examples of known, cut-off and vacuous
-    /// runs
-    #[arg(long)]
-    save_failures: bool,
     /// Save the first run of each scenario that passes, to look at its timeline and its logs
     #[arg(long)]
     save_passed: bool,
-    /// With --save-failures, do not minimize them
-    #[arg(long, requires = "save_failures")]
+    /// Do not minimize the failures that are saved
+    #[arg(long)]
     no_minimize: bool,
     #[command(flatten)]
     output_directory: OutputDirectory,
@@ -91,10 +87,6 @@ pub(crate) struct Arguments {
     limits: LimitArguments,
     #[command(flatten)]
     system: SystemArguments,
-    /// Exit with 0 if the scenarios need a server of Kimberlite that is missing. A command line without a command has this,
-    /// since their justfile runs the scenarios one by one and stops at the first other exit code
-    #[arg(long, hide = true)]
-    skip_elsewhere: bool,
 }
 
 /// The default number of jobs: one per core.
@@ -115,7 +107,8 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
     let (system, bugs) = arguments.system.resolve_within(arguments.limits.of_a_run())?;
     let partition = arguments.partition.unwrap_or(Partition::WHOLE);
     let (selection, runs) = partition.divide(arguments.scenarios.resolve(system)?, system, arguments.iterations);
-    if arguments.save_failures || arguments.save_passed {
+    // A run that saves nothing leaves no folder.
+    if arguments.save_passed || arguments.output_directory.path.exists() {
         arguments.output_directory.prepare()?;
     }
     arguments.reports.prepare()?;
@@ -134,7 +127,7 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
     let mut scenarios = Vec::new();
     let mut minimized = BTreeSet::new();
     let mut failed = None;
-    let directory = arguments.save_failures.then_some(&arguments.output_directory);
+    let directory = &arguments.output_directory;
     let applicable = selection.iter().filter(|scenario| system.not_applicable(scenario).is_none()).count();
     let mut progress = Progress::new(runs.iter().map(|it| it.end - it.start).sum());
     let (mut number, mut before) = (0, 0);
@@ -155,8 +148,7 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
             && let Some((_, seed, digest)) = explored.tally.first_passed
         {
             let run = kmb_of(&exploration, scenario, seed, digest);
-            let directory = &arguments.output_directory;
-            if let Some(file) = written(run.write_passed(&directory.path), directory, &mut failed) {
+            if let Some(file) = written(|folder| run.write_passed(folder), directory, &mut failed) {
                 progress.tell(&format!("a run of {} that passed: {} --verbose", scenario.name, text::replay(&file)));
             }
         }
@@ -191,9 +183,9 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
         &selection,
         &scenarios,
         stop.load(Ordering::Relaxed),
-        directory.map(|directory| &*directory.path),
+        &directory.path,
     );
-    results.check = of_share(results.check, &scenarios, arguments.skip_elsewhere);
+    results.check = of_share(results.check, &scenarios);
     failed = failed.or(rows::add(&row(&results, &scenarios)).err());
     if common.format == Format::Json {
         results.kimberlite = Keys::of(&exploration, &selection, &scenarios);
@@ -224,13 +216,9 @@ fn row(results: &Results, scenarios: &[ScenarioReport]) -> SuiteRow {
 }
 
 /// A command that has tested no subject is not green. If it has several suites, its first process decides that.
-fn of_share(check: Check, scenarios: &[ScenarioReport], skip_elsewhere: bool) -> Check {
-    match share::own() {
-        Some(share) if skip_elsewhere && share.is_missing => Check::Excused,
-        Some(share) if share.is_divided => check,
-        _ if !skip_elsewhere && check.is_green() && are_untested(scenarios) => Check::held(0),
-        _ => check,
-    }
+fn of_share(check: Check, scenarios: &[ScenarioReport]) -> Check {
+    let is_divided = share::own().is_some_and(|share| share.is_divided);
+    if !is_divided && check.is_green() && are_untested(scenarios) { Check::held(0) } else { check }
 }
 
 /// The report of a scenario. Its failures are on the disk before they are reported. One that cannot be written is reported
@@ -240,7 +228,7 @@ fn report(
     known: &Known,
     scenario: &Scenario,
     explored: Explored,
-    directory: Option<&OutputDirectory>,
+    directory: &OutputDirectory,
     failed: &mut Option<Error>,
 ) -> ScenarioReport {
     let Explored { tally, elapsed } = explored;
@@ -265,24 +253,22 @@ fn report(
             step: cause.step.clone(),
             behind_known: tally.behind_known.contains(&failure.seed),
             digest: format!("{:016x}", failure.digest),
-            file: directory.and_then(|directory| save(&of_failure(cause, failure), directory, failed)),
+            file: save(&of_failure(cause, failure), directory, failed),
             minimized: None,
         });
     }
     for entry in known.entries() {
-        if let Some((directory, (cause, run))) = directory.zip(tally.first_known.get(&entry.to_string())) {
-            written(entry.save(&of_failure(cause, run), &directory.path), directory, failed);
+        if let Some((cause, run)) = tally.first_known.get(&entry.to_string()) {
+            written(|folder| entry.save(&of_failure(cause, run), folder), directory, failed);
         }
     }
-    if let Some(directory) = directory {
-        for (runs, Example { seed, digest }) in tally.unchecked.cut_off() {
-            written(runs.save(&kmb(seed, digest), &directory.path), directory, failed);
-        }
+    for (runs, Example { seed, digest }) in tally.unchecked.cut_off() {
+        written(|folder| runs.save(&kmb(seed, digest), folder), directory, failed);
     }
     let (vacuous, digest) = (tally.first_vacuous, tally.first_vacuous_digest);
     let mut report = ScenarioReport::new(scenario, tally, elapsed, exploration, failures);
     if let Some((_, seed)) = vacuous.filter(|_| report.verdict.proves_nothing()) {
-        let file = directory.and_then(|directory| save(&kmb(seed, digest), directory, failed));
+        let file = save(&kmb(seed, digest), directory, failed);
         report.vacuous_run = Some(VacuousRun { seed: seed.to_string(), file });
     }
     report
@@ -302,11 +288,11 @@ fn died(
     exploration: &Exploration,
     scenario: &Scenario,
     death: Death,
-    directory: Option<&OutputDirectory>,
+    directory: &OutputDirectory,
     failed: &mut Option<Error>,
 ) -> ScenarioReport {
     let Death { how, kmb, runs, elapsed } = death;
-    let file = directory.zip(kmb.as_ref()).and_then(|(directory, kmb)| save(kmb, directory, failed));
+    let file = kmb.as_ref().and_then(|kmb| save(kmb, directory, failed));
     let seed = kmb.and_then(|kmb| match kmb.origin {
         Origin::Run { seed, .. } => Some(seed.to_string()),
         Origin::Fuzz { .. } => None,
@@ -323,10 +309,15 @@ fn died(
 
 /// Writes a failure file. Returns where, or keeps the error.
 fn save(kmb: &Failure, directory: &OutputDirectory, failed: &mut Option<Error>) -> Option<PathBuf> {
-    written(kmb.write_new(&directory.path), directory, failed)
+    written(|folder| kmb.write_new(folder), directory, failed)
 }
 
-fn written(file: std::io::Result<PathBuf>, directory: &OutputDirectory, failed: &mut Option<Error>) -> Option<PathBuf> {
-    let next = "make room or choose another --output-dir";
-    file.map_err(|error| failed.get_or_insert(Error::io("write to", &directory.path, &error, next))).ok()
+fn written(
+    write: impl FnOnce(&Path) -> std::io::Result<PathBuf>,
+    directory: &OutputDirectory,
+    failed: &mut Option<Error>,
+) -> Option<PathBuf> {
+    let cannot = |error| Error::io("write to", &directory.path, &error, "make room or choose another --output-dir");
+    let file = directory.prepare().and_then(|()| write(&directory.path).map_err(cannot));
+    file.map_err(|error| failed.get_or_insert(error)).ok()
 }

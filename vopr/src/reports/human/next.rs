@@ -10,7 +10,6 @@ use engine::systems::default_system;
 
 /// The options that end a campaign, or make it repeat itself.
 const LIMITS: [&str; 3] = ["--runs", "--time", "--seed"];
-const SAVE: &str = "--save-failures";
 
 pub(super) fn line(results: &Results) -> String {
     let next = show(results).or_else(|| search_on(results).filter(|_| share::own().is_none()));
@@ -22,7 +21,7 @@ fn show(results: &Results) -> Option<(&'static str, String)> {
     if let Some(found) = results.parts.iter().flat_map(|part| &part.findings).next() {
         return Some(match &found.file {
             Some(file) => ("see the failure step by step", format::about("explain", file)),
-            None => ("save and minimize the failure", format!("{} --save-failures", found.replay)),
+            None => ("repeat the failure", found.replay.clone()),
         });
     } else if let Some(cut_off) = results.unchecked.cut_off.iter().find(|it| it.runs.fails) {
         return Some(("repeat a run that was cut off", cut_off.replay.clone()?));
@@ -30,20 +29,8 @@ fn show(results: &Results) -> Option<(&'static str, String)> {
     // `explain` needs a run that ends with a violation, and not with a crash of the process.
     let mut known = results.known.iter().filter(|it| !it.entry.rule.starts_with(crash::NAME));
     let is_blocked = !results.check.is_green() && results.known.iter().any(|it| it.runs > 0);
-    match known.find_map(|it| it.file.as_deref()) {
-        Some(file) if is_blocked || results.check.is_green() => {
-            Some(("see a known bug step by step", format::about("explain", file)))
-        }
-        None if is_blocked
-            && results.command == "run"
-            && share::own().is_none()
-            && !typed().any(|word| word == SAVE) =>
-        {
-            let words: Vec<_> = typed().map(|word| text::quoted(&word)).collect();
-            Some(("save the known bugs that are in the way", format!("{} {} {SAVE}", text::program(), words.join(" "))))
-        }
-        _ => None,
-    }
+    let file = known.find_map(|it| it.file.as_deref()).filter(|_| is_blocked || results.check.is_green())?;
+    Some(("see a known bug step by step", format::about("explain", file)))
 }
 
 fn typed() -> impl Iterator<Item = String> {

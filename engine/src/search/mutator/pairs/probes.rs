@@ -3,7 +3,7 @@
 //! The probes of a trunk run in the order of time. Each has the branches of those before it, so it continues from their
 //! snapshot, and the trunk is repeated only once.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use scenarios::{Choice, Draw, FAILOVER};
 use sim::base::time::MILLISECOND;
@@ -59,7 +59,7 @@ impl Pairs {
     ) -> Vec<Probe> {
         self.ledger.refresh();
         let (mut stem, scenario) = (trunk.plan.clone(), choice.pick(trunk.plan.scenario));
-        let mut probes = Vec::new();
+        let (mut probes, mut survived) = (Vec::new(), BTreeSet::new());
         let mut all: Vec<Tries> = self.choose(trunk, scope, count, draw).into_iter().map(|it| vec![it]).collect();
         if scope == Scope::Rare {
             all.extend(self.interruptions(&trunk.visits, scenario, draw));
@@ -75,7 +75,12 @@ impl Pairs {
             let mut heal = visit.since + duration_of(&fault) + draw.magnitude(AFTERMATH, 2);
             match scope {
                 Scope::Risks => {
-                    fault = risks::checked_at_once(fault[0], choice, trunk.speed, draw);
+                    let is_new = self.tries_of(&visit.situation).contains(&(column, 0));
+                    fault = if is_new && risks::fails_call(&fault[0]) && survived.insert(visit.situation.site.name) {
+                        risks::survived(fault[0])
+                    } else {
+                        risks::checked_at_once(fault[0], choice, trunk.speed, draw)
+                    };
                     // This heal phase is for a site that does not come.
                     let end = fault.last().and_then(|last| last.when.site()).map_or(0, |site| site.delay);
                     heal = visit.since + FAILOVER.max(end + FAILOVER / 2);

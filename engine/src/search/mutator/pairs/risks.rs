@@ -74,6 +74,16 @@ pub(super) fn weight(column: &Column, site: &Site) -> u64 {
     }
 }
 
+pub(super) fn fails_call(action: &Action) -> bool {
+    matches!(action.what.fault(), Fault::DiskError | Fault::DiskFull)
+}
+
+/// A failed call after which the same process has to serve. A restart would hide a hang.
+pub(super) fn survived(failure: Action) -> Vec<Action> {
+    let site = failure.when.site().expect("a column waits at its site");
+    vec![failure, Action { when: AtSite { delay: 2 * MILLISECOND, ..site }.into(), what: ActionKind::Heal }]
+}
+
 /// The first action of a fault, and what follows it in a probe.
 pub(super) fn checked_at_once(mut first: Action, choice: &Choice, speed: Time, draw: &mut Draw) -> Vec<Action> {
     let site = first.when.site().expect("a column waits at its site");

@@ -9,6 +9,7 @@ use sim::{Case, RunOptions, Verdict};
 use super::report::Report;
 use super::{Arguments, attach};
 use crate::arguments::{Common, Printed};
+use crate::commands::failure::guard;
 use engine::base::error::Error;
 use engine::base::files::Existing;
 use engine::base::{debugger, exit, files, printed, terminal};
@@ -45,6 +46,14 @@ pub(super) fn run(common: &Common, arguments: &Arguments, kmb: &Failure, record:
     } else {
         Recheck::of(&replayer, &mut engine)?
     };
+    // The entry of a bug that was fixed must not excuse its return.
+    let is_back = guard::is_regression() && kmb.is_reproduced_by(&replay.outcome);
+    if is_back && replay.known(&known).is_some() {
+        terminal::tell(
+            "note: this bug is listed as known, but its file is among the regressions; remove one of the two",
+        );
+    }
+    let known = if is_back { Known::default() } else { known };
     let stored = record.and_then(|file| Some((file, to_store(arguments, kmb, &replay, replay.exit_code(&known))?)));
     let is_marked = arguments.mark_fixed && stored.is_some();
     let recorded = stored.as_ref().map_or(Ok(()), |(file, kmb)| write(kmb, file));

@@ -18,7 +18,8 @@ use crate::arguments::known::KnownArguments;
 use crate::arguments::limits::LimitArguments;
 use crate::arguments::release::ReleaseArguments;
 use crate::arguments::{Common, Format, OutputDirectory, SystemArguments};
-use crate::commands::failure::guard::{self, Ending};
+use crate::commands::failure::guard::{self, Ending, Handed};
+use crate::commands::named_files::is_among_regressions;
 use engine::base::error::Error;
 use engine::base::terminal::{self, DOUBTFUL, count, styled};
 use engine::base::verdict::{Asker, Check};
@@ -165,12 +166,11 @@ fn run_in_another_process(common: &Common, arguments: &Arguments, source: &Sourc
             None
         }
     });
-    let ending = guard::start(
-        kmb,
-        record.as_deref().or(arguments.rewrites().then_some(source.path())),
-        arguments.limits.of_a_run(),
-        &AtomicBool::new(false),
-    )?;
+    let handed = Handed {
+        record: record.as_deref().or(arguments.rewrites().then_some(source.path())),
+        is_regression: !source.is_raw() && is_among_regressions(source.path()),
+    };
+    let ending = guard::start(kmb, handed, arguments.limits.of_a_run(), &AtomicBool::new(false))?;
     let how = match ending {
         Ending::Exited(code, output) => {
             // If nothing is wrong, the file is not needed.
@@ -184,7 +184,7 @@ fn run_in_another_process(common: &Common, arguments: &Arguments, source: &Sourc
     };
     let known = arguments.known.resolve(SystemEntry::find(&kmb.case.system)?)?;
     // A crash that comes before the violation of a file does not show that the violation is gone.
-    let entry = known.of_death(&how).filter(|_| kmb.expected.is_none());
+    let entry = known.of_death(&how).filter(|_| kmb.expected.is_none() && !handed.is_regression);
     let code = entry.map_or(Check::Violated, |_| Check::Excused).exit_code(Asker::Replay);
     // As for any other known cause, the file of a raw input is not needed.
     if let Some(file) = record.as_ref().filter(|_| entry.is_some()) {

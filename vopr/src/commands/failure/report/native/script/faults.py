@@ -31,7 +31,7 @@ class Faults:
         self.record, self.nodes = record, nodes
         self.all = {keys["fault"]: Fault(keys) for keys in faults}
         self.waiting: list[tuple[Fault, Node]] = []
-        self.last_lines: dict[int, str] = {}
+        self.last_lines: dict[int, list[str]] = {}
         self.are_over = False
         # A control is traced too, so that it differs only in the fault.
         if any(keys.get("site") or keys["do"] in ERRORS for keys in record.plan["faults"]):
@@ -133,8 +133,7 @@ class Faults:
 
     async def watch(self, node: Node, server: Process, call: Call, flaky: list[Fault]) -> None:
         names = sites.of_call(call, str(node.machine.root))
-        if line := self.last_lines.get(call.thread):
-            names += [f"{name} that follows {line}" for name in names]
+        names += [f"{name} that follows {line}" for name in names for line in self.last_lines.get(call.thread, [])]
         errors = [it for it in await self.visit(node, "before", names) if it.kind in ERRORS and it.kind != "fail syncs"]
         if names and names[0].startswith("the sync of"):
             errors += [it for it in flaky if random.randrange(1000) < it.keys["per_mille"]]
@@ -158,7 +157,7 @@ class Faults:
             server.read()
             while node.new_lines:
                 self.last_lines[call.thread] = sites.of_line(node.new_lines.pop(0))
-                await self.visit(node, "after", [self.last_lines[call.thread]])
+                await self.visit(node, "after", self.last_lines[call.thread])
         call.resume()
 
     async def visit(self, node: Node, side: str, names: list[str]) -> list[Fault]:

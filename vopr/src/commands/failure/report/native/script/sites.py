@@ -30,6 +30,9 @@ SYS_PIDFD_GETFD = 438
 EPHEMERAL = range(32768, 61000)
 
 
+WORD = re.compile(r"\b[A-Za-z_]{2,}\b", re.ASCII)
+
+
 def of_path(path: str) -> str:
     if path.endswith(" (deleted)"):
         return "a removed file"
@@ -38,9 +41,22 @@ def of_path(path: str) -> str:
     return "`" + re.sub("[A-Za-z]*[0-9][A-Za-z0-9]*", "N", path.removeprefix(DATA + "/")) + "`"
 
 
-def of_line(line: str) -> str:
-    message = next((line.split(key, 1)[1] for key in ('"msg":', '"message":', " msg=") if key in line), line)
-    return "the line `" + " ".join(re.findall(r"\b[A-Za-z_]{2,}\b", message, re.ASCII)[:8]) + "`"
+def behind_prefix(line: str) -> str:
+    rest, depth = line.lstrip(), 0
+    while len(parts := rest.split(None, 1)) == 2:
+        bare = re.sub(r"^[\W_]+|[\W_]+$", "", parts[0])
+        is_plain = re.fullmatch("|TRACE|DEBUG|INFO|NOTICE|WARN|WARNING|ERROR|FATAL|UTC|AM|PM", bare, re.IGNORECASE)
+        if not (depth or parts[0].startswith("[") or is_plain or re.search("[./:@=0-9]", bare)):
+            break
+        rest, depth = parts[1], max(0, depth + parts[0].count("[") - parts[0].count("]"))
+    return rest if len(WORD.findall(line[: len(line) - len(rest)])) >= 5 and WORD.search(rest) else line
+
+
+def of_line(line: str) -> list[str]:
+    """The name of its message, and that with the logger's prefix, which stored plans have."""
+    message = next((line.split(key, 1)[1] for key in ('"msg":', '"message":', " msg=") if key in line), None)
+    texts = [message] if message else [behind_prefix(line), line]
+    return ["the line `" + " ".join(WORD.findall(text)[:8]) + "`" for text in texts]
 
 
 def undated(name: str) -> str:
