@@ -22,7 +22,7 @@ vopr-quick: (vopr-full "100")
 
 # So many iterations of every scenario, on all processors.
 vopr-full iterations="10000":
-    {{ vopr }} run --scenario all --iterations {{ iterations }} --jobs {{ num_cpus() }} --save-failures
+    {{ vopr }} run --scenario all --iterations {{ iterations }} --jobs {{ num_cpus() }}
 
 # Which scenario catches which planted bug, with 10,000 runs of each scenario on the correct protocol: results/kill-matrix.md.
 kill-matrix:

@@ -54,7 +54,7 @@
           key: ${{ env.BUILDS }}-corrected-${{ github.sha }}
           restore-keys: ${{ env.BUILDS }}-corrected-
       - name: Test on top of the corrections
-        run: vopr/corrected run --scenario all --iterations 100 --seed 1 --save-failures
+        run: vopr/corrected run --scenario all --iterations 100 --seed 1
       - name: Restore the corpus of the corrected replica
         if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
         uses: actions/cache@v5

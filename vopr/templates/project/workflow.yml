@@ -40,7 +40,7 @@ jobs:
           [ -z "$(find @REGRESSIONS@ -name '*.kmb')" ] || @COMMAND@ repro @REGRESSIONS@
       - name: Run every scenario
         if: env.NIGHT != 'true'
-        run: @COMMAND@ run --scenario all --iterations 100 --seed 1 --save-failures
+        run: @COMMAND@ run --scenario all --iterations 100 --seed 1
       - name: Search with a fixed seed
         if: env.NIGHT != 'true'
         run: @COMMAND@ fuzz combined --runs 5000 --seed 1
