@@ -26,13 +26,13 @@ pub fn command(program: &Path, directory: &Path, arguments: &str) -> Command {
     if matches!(arguments.split_whitespace().next(), Some("new" | "init")) {
         command.env("CARGO_NET_OFFLINE", "true").env("CARGO_HOME", concat!(env!("CARGO_TARGET_TMPDIR"), "/cargo-home"));
     }
-    command.current_dir(directory).args(arguments.split_whitespace());
     // Minimizing would take most of the time, and only a test that asks for its failures looks at them.
-    if arguments.starts_with("run ")
-        && !["--save-failures", "--no-minimize", " -- "].iter().any(|it| arguments.contains(it))
-    {
-        command.arg("--no-minimize");
-    }
+    let skips_minimizing = !["--save-failures", "--no-minimize"].iter().any(|it| arguments.contains(it));
+    let arguments = match arguments.strip_prefix("run ").filter(|_| skips_minimizing) {
+        Some(options) => format!("run --no-minimize {options}"),
+        None => arguments.into(),
+    };
+    command.current_dir(directory).args(arguments.split_whitespace());
     command
 }
 

@@ -111,9 +111,12 @@ pub(crate) fn scenario(faults: &[(String, Fault)], layout: &Layout) -> Result<St
 
 /// A line of vopr's summary in the test's terms. `None` if it only says that a fault was not injected once more.
 pub(crate) fn reworded(line: &str, scenario: &str) -> Option<String> {
-    let place = line.strip_suffix(": this action took place in no run: it was never due");
-    let number = place.and_then(|place| place.rsplit(':').next()?.parse().ok());
+    let Some((place, why)) = line.split_once(": this action took place in no run: ") else { return Some(line.into()) };
+    let number = place.rsplit(':').next().and_then(|number| number.parse().ok());
     let Some(when) = number.and_then(|number| scenario.lines().nth(number)) else { return Some(line.into()) };
     let (_, name) = when.strip_suffix("\", count = 1 }")?.split_once("the cue ")?;
-    Some(format!("no run has injected the fault {name}"))
+    Some(match why {
+        "it was never due" => format!("no run has injected the fault {name}"),
+        _ => format!("the fault {name} had no effect: {why}"),
+    })
 }

@@ -111,7 +111,8 @@ impl<'a> Search<'a> {
             Some(0) => println!("{name} no longer fails"),
             Some(VIOLATION) => {
                 let story = self.story(&copy, cluster)?.unwrap_or(ended.text);
-                return Err(format!("the saved failure {name} still fails\n\n{story}\n\n{closer}\n"));
+                let known = "If its bug is listed as known, remove the file until the bug is fixed.";
+                return Err(format!("the saved failure {name} still fails\n\n{story}\n\n{closer}\n{known}\n"));
             }
             _ => {
                 return Err(format!(

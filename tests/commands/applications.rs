@@ -216,7 +216,7 @@ fn the_story_of_a_retry_has_both_requests_and_the_fix_passes() {
     // The database has booked the payment, and its answer comes too late.
     let booked = "Site = { name = 'after the sync of `shop.db`' }";
     scenario(here, &[(booked, "Pause = { target = 'Subject', duration = '1200ms' }")]);
-    says(here, &format!("{RUN} --scenario-file mine.toml -n 1"), 1, &["pay-# was booked # times"]);
+    says(here, &format!("{RUN} --scenario-file mine.toml -n 1"), 1, &["pay-# was booked N times"]);
     let (file, insert) = (failure(here), "api \u{2192} db (port 5000): `[\"INSERT INTO payments");
     says(here, &format!("explain {file}"), 0, &["test \u{2192} api (port 8000): `POST /payments/pay-", insert, insert]);
     says(here, &format!("timeline {file} --output run.html"), 0, &[]);

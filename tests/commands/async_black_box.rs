@@ -55,7 +55,7 @@ fn an_adapter_that_leaves_commits_to_the_host_runs_and_keeps_their_checks() {
         };
         let run = "run --scenario baseline -n 3 --seed 1 --jobs 1";
         stdout(&mut sequencer(run), 0);
-        let text = stdout(sequencer(run).arg("--save-failures").env("DISAGREES", "1"), 1);
+        let text = stdout(sequencer(&format!("{run} --save-failures")).env("DISAGREES", "1"), 1);
         assert!(text.contains("vsr_agreement"), "{text}");
         let files = kmb_files(&here.path().join("failures"));
         let minimized = files.iter().map(|file| file.with_extension("min.kmb")).find(|file| file.exists()).unwrap();

@@ -187,7 +187,7 @@ fn a_pull_request_takes_the_programs_of_its_base_from_the_cache() {
         ({}\n)
         ../before; $program; cat ../output",
         step("Keep the programs"),
-        step("Build the earlier commit")
+        step("Build the merge base")
     );
     bash(here, &script).code(0).stdout("vopr/Cargo.lock\nbuilding\nbuilding\nbase\nchange\nbuilt=true\n");
 }
@@ -231,6 +231,5 @@ fn rows_without_their_subject_are_counted_and_alone_are_not_green() {
         .stdout(fits().and(contains("   not tested").count(3)))
         .stderr(fits().and(predicate::str::ends_with("; 3 of 4 rows not tested, 1 scenario in no suite\n")));
     run("run --scenario clock_drift").code(1);
-    // The loops of Kimberlite's justfile go on.
-    run("--scenario clock_drift").code(0);
+    run("--scenario clock_drift").code(1);
 }

@@ -49,7 +49,7 @@ pub fn shows_in(here: &Path, keys: &str, runs: &str, code: i32, words: &str) -> 
 #[test]
 fn a_failed_assertion_of_a_driver_is_a_violation_unless_the_file_allows_it() {
     let broken = "node = 'RUN serve forgets'\ndriver = 'RUN ask 999'\nfinal = 'true'";
-    shows(broken, KILLS, 1, "driver: AssertionError: the count went back to #");
+    shows(broken, KILLS, 1, "driver: AssertionError: the count went back to 1");
     shows(&broken.replace("forgets", "keeps"), KILLS, 0, "in 3 runs, the driver was stopped when the faults ended");
     shows(&format!("{broken}\ndriver_may_fail = true"), KILLS, 0, "restarted after exit code 1: AssertionError");
 }
@@ -68,7 +68,7 @@ fn an_abort_and_the_assertion_of_a_thread_are_violations() {
         ("PYTHON -c 'import os; os.abort()' && true", "driver: the driver ended with exit code"),
         (
             "PYTHON -c 'import threading as t; t.Thread(target=exec, args=[\"assert 0, 7\"]).start(); input()'",
-            "driver: AssertionError: #",
+            "driver: AssertionError: N",
         ),
     ] {
         shows(&format!("{IDLE}\ndriver = {driver:?}"), CALM, 1, words);
@@ -79,7 +79,7 @@ fn an_abort_and_the_assertion_of_a_thread_are_violations() {
 fn faults_hit_a_short_test_and_a_long_one() {
     for requests in [4, 200] {
         let broken = format!("node = 'RUN serve forgets'\ntest = 'RUN ask {requests}'");
-        shows(&broken, KILLS, 1, "test: AssertionError: the count went back to #");
+        shows(&broken, KILLS, 1, "test: AssertionError: the count went back to 1");
         shows(&broken.replace("forgets", "keeps"), KILLS, 0, "the test passed under faults");
     }
 }
@@ -102,7 +102,8 @@ fn a_test_runs_to_its_end_and_its_exit_code_is_the_verdict() {
 #[test]
 fn a_test_that_waits_for_a_timer_does_not_hang() {
     let slow_start = "node = '[ -e count ] && sleep 150; exec RUN serve keeps'\ntest = 'RUN ask 20'";
-    shows(slow_start, KILLS, 0, "the test passed under faults");
+    shows(slow_start, KILLS, 1, "raise `recovery`");
+    shows(&format!("{slow_start}\nrecovery = '200s'"), KILLS, 0, "the test passed under faults");
     for (timeout, code, words) in [(400, 0, "the test passed under faults"), (9999, 1, "the test does not end")] {
         let keys = format!("node = 'RUN serve keeps'\ntest = 'RUN impatient 20 2> /dev/null || sleep {timeout}'");
         shows(&keys, KILLS, code, words);

@@ -65,7 +65,7 @@ fn files_that_cannot_be_read_or_written_exit_with_3() {
     if cfg!(target_os = "linux") {
         // No directory can be created below a file, not even by root.
         let below = "--output-dir /dev/null/x";
-        check(&format!("run --scenario baseline --iterations 1 --save-failures {below}"), 3, "/dev/null/x");
+        check(&format!("run --scenario baseline --iterations 1 {below}"), 3, "/dev/null/x");
         check(&format!("fuzz combined --runs 1 {below}"), 3, "/dev/null/x");
         check("fuzz combined --runs 1 --corpus /dev/null/x", 3, "--corpus");
         check("run --scenario baseline --iterations 1 --junit-output /dev/null/x", 3, "--junit-output");

@@ -15,10 +15,8 @@ fn the_summary_says_how_many_runs_met_a_known_bug_and_how_far_they_got() {
     let here = directory();
     let text = stdout(&mut vopr(here.path(), &format!("{RUN} --iterations 4 --known built-in")), 0);
     let summary = "; 4 of 4 runs (100 %) met a known bug, and 4 reached the situation that their scenario tests\n";
-    assert!(
-        text.starts_with(&format!("known causes{summary}")) && text.lines().count() < 20 && !text.contains("not met"),
-        "{text}"
-    );
+    let lines = text.lines().filter(|line| !line.contains("vopr repro ")).count();
+    assert!(text.starts_with(&format!("known causes{summary}")) && lines < 20 && !text.contains("not met"), "{text}");
     let without_list = json(&mut vopr(here.path(), &format!("{RUN} --iterations 4 --format json")), 1);
     assert!(without_list["scenarios"][0]["reached_situation"].as_u64() < Some(4), "{without_list}");
 }

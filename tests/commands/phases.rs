@@ -10,7 +10,8 @@ const COMPLETE: &str = r#"echo '{"antithesis_setup": {"status": "complete"}}' >>
 #[test]
 #[ignore = "a sweep, for .ci/run"]
 fn no_fault_comes_before_the_end_of_the_set_up() {
-    let test = |report: &str| format!("test = '''RUN impatient 20 && {report} && RUN ask 4'''");
+    let test =
+        |report: &str| format!("expected_errors = ['none']\ntest = '''RUN impatient 20 && {report} && RUN ask 4'''");
     shows(&format!("{KEEPS}\n{}", test("true")), KILLS, 1, "TimeoutError");
     for report in [
         "echo vopr setup_complete".into(),
@@ -62,7 +63,7 @@ fn a_program_has_to_check_itself_again_after_its_last_restart() {
         ("exit 3", 1, "last ended with exit code 3"),
         ("sleep 10 && echo vopr always 0 it has recovered", 1, "property: it has recovered"),
         ("sleep 10", 0, "passed"),
-        ("sleep 200", 0, "passed"),
+        ("sleep 200", 1, "raise `recovery`"),
     ] {
         shows(&program(recovery), KILLS, code, words);
     }

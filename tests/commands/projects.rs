@@ -36,7 +36,7 @@ fn the_nearest_file_gives_the_defaults_and_its_paths_are_relative_to_it() {
     let deep = root.path().join("a/b");
     fs::create_dir_all(&deep).expect("a folder");
     vopr(&deep, FAILING).assert().code(0);
-    vopr(&deep, FAILING).env("VOPR_KNOWN", "").args(["--save-failures", "--no-minimize"]).assert().code(1);
+    vopr(&deep, FAILING).env("VOPR_KNOWN", "").assert().code(1);
     assert!(!kmb_files(&root.path().join("found")).is_empty());
     write(&deep, "vopr.toml", "");
     vopr(&deep, FAILING).assert().code(1);
@@ -210,7 +210,7 @@ fn the_workflow_replays_fixed_failures_and_seeds_what_judges_a_change() {
 
 #[cfg(all(feature = "kimberlite", target_os = "linux"))]
 #[test]
-fn kimberlite_picks_the_part_of_a_scenario_and_a_missing_server_does_not_stop_their_justfile() {
+fn kimberlite_picks_the_part_of_a_scenario_and_a_missing_server_is_no_pass() {
     let here = directory();
     fix_runs(here.path(), "corruption_silent_disk_failure", 2);
     let with = |line| vopr(here.path(), &format!("{line} --system kimberlite --known built-in --runs 2 --seed 1"));
@@ -220,10 +220,8 @@ fn kimberlite_picks_the_part_of_a_scenario_and_a_missing_server_does_not_stop_th
     {
         assert_eq!(json(&mut with(line), code)["system"], "kimberlite+parts");
     }
-    for (line, code) in
-        [("--scenario bit-flip", 0), ("run --scenario bit-flip", 1), ("run --scenario baseline,bit-flip", 1)]
-    {
-        with(line).assert().code(code).stderr(contains("bit_flip was NOT run")).stderr(contains("a clone of vopr"));
+    for line in ["--scenario bit-flip", "run --scenario bit-flip", "run --scenario baseline,bit-flip"] {
+        with(line).assert().code(1).stderr(contains("bit_flip was NOT run")).stderr(contains("a clone of vopr"));
     }
 }
 

@@ -92,8 +92,7 @@ fn a_campaign_that_finds_nothing_reports_that() {
     assert!(read(here.path(), "step.md").contains("| baseline | 50 |"));
 }
 
-/// Steps of a job that share the file append to it. A run whose failures were not saved prints the command that repeats
-/// it.
+/// Steps of a job that share the file append to it.
 #[test]
 fn the_summary_of_a_step_grows() {
     let here = directory();
@@ -104,8 +103,7 @@ fn the_summary_of_a_step_grows() {
     vopr(here.path(), &run).env("GITHUB_STEP_SUMMARY", &step).assert().code(1);
     let text = read(here.path(), "step.md");
     assert!(text.starts_with("before\n## vopr run: VIOLATED\n"), "{text}");
-    let replay = format!("```console\nvopr run --scenario {scenario} --seed ");
-    assert!(text.contains(&replay) && text.contains(&format!("--bug {bug}\n```")), "{text}");
+    assert!(text.contains("```console\nvopr repro ./failures/"), "{text}");
     let results = check_sarif(&read(here.path(), "report.sarif"));
     assert!(!results.is_empty() && results[0]["locations"][0]["physicalLocation"]["region"]["startLine"] == 1);
 }

@@ -169,7 +169,7 @@ fn any_bytes_of_a_round_make_a_valid_case_that_never_changes() {
         assert_eq!(serde_json::from_str::<Case>(&json).unwrap(), case);
         hash.update(json.as_bytes());
     }
-    expect_test::expect!["df1f1b5b"].assert_eq(&format!("{:08x}", hash.finalize()));
+    expect_test::expect!["b3827e26"].assert_eq(&format!("{:08x}", hash.finalize()));
 }
 
 #[test]

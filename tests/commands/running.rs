@@ -73,16 +73,13 @@ fn a_violation_exits_with_1_and_its_seed_reproduces_it() {
 }
 
 #[test]
-fn failures_are_saved_only_when_asked_for() {
+fn failures_are_saved_in_the_data_folder() {
     let here = directory();
     let Failing { bug, scenario, .. } = failing();
     let run = format!("run --scenario {scenario} --bug {bug} {FAILING_RUNS}");
     vopr(here.path(), &run).assert().code(1);
-    assert!(kmb_files(&here.path().join("failures")).is_empty());
-    vopr(here.path(), &format!("{run} --save-failures --no-minimize"))
-        .env("VOPR_DATA_DIR", "data/here")
-        .assert()
-        .code(1);
+    assert!(!kmb_files(&here.path().join("failures")).is_empty());
+    vopr(here.path(), &run).env("VOPR_DATA_DIR", "data/here").assert().code(1);
     assert!(!kmb_files(&here.path().join("data/here")).is_empty());
 }
 

@@ -94,7 +94,7 @@ raise KeyError(7)"
     );
     cluster(here.path(), "ends.toml", &["-c", &once]);
     let text = stdout(&mut vopr(here.path(), run), 1);
-    assert!(text.contains("no_panic: a node ended with exit code #: KeyError: #"), "{text}");
+    assert!(text.contains("no_panic: a node ended with exit code #: KeyError: N"), "{text}");
     let file = here.path().join("ends.toml");
     fs::write(&file, fs::read_to_string(&file).expect("a file") + "restarts = true").expect("a file");
     stdout(&mut vopr(here.path(), run), 0);

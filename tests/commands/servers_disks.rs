@@ -119,6 +119,10 @@ fn a_violation_says_if_ext4_does_not_have_its_fault() {
     ] {
         cluster(here.path(), turn);
         scenario(here.path(), &[(when, what)]);
+        let on_ext4 = vopr(here.path(), RUN).output().expect("it runs");
+        assert!(!String::from_utf8_lossy(&on_ext4.stdout).contains("VIOLATED"), "{on_ext4:?}");
+        let file = here.path().join("cluster.toml");
+        fs::write(&file, fs::read_to_string(&file).expect("a file") + "\nfile_system = 'posix'").expect("a file");
         let text = stdout(&mut vopr(here.path(), RUN), 1);
         assert!(text.contains("ext4 does not do this"), "{text}");
     }

@@ -91,7 +91,7 @@ fn the_summary_has_an_error_that_only_the_key_restarts_excuses() {
     fs::write(here.path().join("cluster.toml"), format!("node = '{node}'\nrestarts = true\ndisk_errors = false"))
         .unwrap();
     let run = "run --system cluster.toml --scenario baseline -n 1 --seed 1";
-    vopr(here.path(), run).assert().code(0).stdout(contains("let a node restart after `panic: index #`"));
+    vopr(here.path(), run).assert().code(0).stdout(contains("let a node restart after `panic: index N`"));
 }
 
 #[test]

@@ -44,7 +44,8 @@ fn a_file_with_numbered_nodes_is_asked_for_its_first_leader() {
         (LEADS, "first_leader = 'any'", NUMBERED, false),
         ("", "", NUMBERED, false),
     ] {
-        let text = told("run", cluster_key, key, what, 0);
+        // These nodes send nothing, so a partition tests nothing.
+        let text = told("run", cluster_key, key, what, what.starts_with("Partition").into());
         assert_eq!(text.contains("add `first_leader = 2`"), is_asked, "{what}: {text}");
     }
 }

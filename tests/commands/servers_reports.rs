@@ -13,7 +13,7 @@ fn a_finding_says_first_what_happened_and_names_only_the_faults_that_it_needs() 
     let pause = ("At = '50ms'", "Pause = { target = { Replica = 0 }, duration = '10ms' }");
     scenario(here.path(), &[pause, ("At = '200ms'", "Restart = { target = { Replica = 0 } }")]);
     let first = format!("\na node ended with exit code 1: {ERROR}\n    needs:     a restart\n    found:     in ");
-    let signature = "    signature: no_panic: a node ended with exit code #: Error: version # of";
+    let signature = "    signature: no_panic: a node ended with exit code #: Error: version N of";
     let fuzz = "fuzz --scenario-file mine.toml --runs 9 --seed 1 --stop-on-first --no-minimize";
     let report = says(
         here.path(),

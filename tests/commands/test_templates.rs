@@ -58,10 +58,11 @@ fn a_cluster_that_does_not_recover_fails_the_last_command() {
 fn a_command_can_ask_for_a_time_without_faults() {
     let pauses = "--scenario pause -n 2";
     for before in [0, 8] {
-        let line = format!("$H ask {before} && $ANTITHESIS_STOP_FAULTS 5 && $H ask 1 && $H impatient 60");
+        let impatient = "{ $H impatient 60 2> /dev/null || echo vopr always 0 no fault comes; }";
+        let line = format!("$H ask {before} && $ANTITHESIS_STOP_FAULTS 5 && $H ask 1 && {impatient}");
         shows("RUN serve keeps", &[("singleton_driver_a", &line)], pauses, 0, "passed");
         let line = line.replace("$ANTITHESIS_STOP_FAULTS", ":");
-        shows("RUN serve keeps", &[("singleton_driver_a", &line)], pauses, 1, "TimeoutError");
+        shows("RUN serve keeps", &[("singleton_driver_a", &line)], pauses, 1, "no fault comes");
     }
 }
 

@@ -92,7 +92,7 @@ fn printed_commands_replay_the_failure() {
     );
     let line = text.lines().find_map(|line| line.trim().strip_prefix("replay:")).expect("a command").trim();
     let (code, again) = paste(here.path(), line);
-    assert!(code == Some(1) && line.contains(" --faults crash") && again.contains(line), "{again}");
+    assert!(code == Some(1) && again.contains("the same violation and the same digest"), "{again}");
 
     let name = "$(touch owned) `x`'.kmb";
     fs::copy(&failing().files[0], here.path().join(name)).unwrap();

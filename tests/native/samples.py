@@ -7,9 +7,9 @@ from clients import completion
 
 assert sites.of_path("/vopr/data/snap/00000a-17.db") == "`snap/N-N.db`"
 assert sites.of_path("/vopr/database") == "`/vopr/database`"
-assert sites.of_line("00:00:01.5 I | raft: 8e9e05c5 became leader at term 2") == "the line `raft became leader at term`"
-assert sites.of_line('{"level":"info","msg":"saved snapshot","n":3}') == "the line `saved snapshot`"
-assert sites.undated(sites.of_line("1:M 07 Oct 2026 * Ready")) == sites.undated("the line `Jan Ready`")
+assert sites.of_line("00:00:01.5 I | raft: 8e9e05c5 became leader at term 2")[0] == "the line `raft became leader at term`"
+assert sites.of_line('{"level":"info","msg":"saved snapshot","n":3}') == ["the line `saved snapshot`"]
+assert sites.undated(sites.of_line("1:M 07 Oct 2026 * Ready")[0]) == sites.undated("the line `Jan Ready`")
 
 # An operation and its reply; then one with a field of its reply, and a right and a wrong value of that.
 SAMPLES = {

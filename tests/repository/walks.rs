@@ -20,10 +20,11 @@ fn commands(page: &str, from: &str, to: &str) -> Vec<String> {
     lines.filter_map(|line| Some(line.split(" #").next()?.trim().into())).collect()
 }
 
-/// The name of the minimized failure that a campaign in this folder has written.
+/// The name of the minimized failure that was written last in this folder.
 fn minimized(here: &Path) -> String {
-    let files = kmb_files(&here.join("failures"));
-    files[0].with_extension("min.kmb").file_name().expect("a name").to_string_lossy().into()
+    let files = kmb_files(&here.join("failures")).into_iter().map(|file| file.with_extension("min.kmb"));
+    let last = files.max_by_key(|file| file.metadata().and_then(|it| it.modified()).ok());
+    last.expect("a failure").file_name().expect("a name").to_string_lossy().into()
 }
 
 /// Runs the commands in a folder. Each has to exit with its code, and to print its words.

@@ -49,6 +49,8 @@ pub(super) struct Composer {
     has_singleton: bool,
     /// Whether a command has not come to its own end, which rules `finally_` out.
     pub is_interrupted: bool,
+    /// Whether the drivers go on after the faults, until a kind of their requests works again.
+    pub has_failing_request: bool,
     /// Whether the machines have to kill the drivers, and the `anytime_` commands beside them.
     pub kills_drivers: bool,
     /// Until this time of the world, a command has asked for no faults.
@@ -160,6 +162,7 @@ impl Composer {
                 Stage::Drivers
             }
             Stage::Drivers if moment.phase == RunPhase::Faults => return self.start_drivers(),
+            Stage::Drivers if self.has_failing_request && !self.has_singleton => return self.start_drivers(),
             Stage::Drivers => Stage::Finishing,
             Stage::Finishing if is_idle && (are_nodes_back && waited >= cluster.calm() || is_overdue) => {
                 (self.kills_drivers, self.is_last_attempt) = (false, is_overdue);

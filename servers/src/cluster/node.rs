@@ -174,8 +174,8 @@ pub(super) enum Event {
     Signal(Signal),
     /// Something has happened to a call to this machine.
     Call(u8, CallNews),
-    /// That machine, which has another role, has answered a request.
-    Served(u8, Exchange),
+    /// A request to that machine, which has another role, is over.
+    Exchange(u8, Exchange),
     /// The reply to the request with this ticket.
     Reply(u64, Value),
     /// A node of Maelstrom's protocol has printed this line, which is no message.
@@ -516,7 +516,7 @@ impl Node {
                 News::Exchange { request, reply } if is_of_other_role => {
                     let exchange = Exchange::of(&self.machine.text(&request), reply.map(|it| self.machine.text(&it)));
                     self.work.note_exchange(&exchange);
-                    events.extend(exchange.reply.is_some().then_some(Event::Served(server, exchange)));
+                    events.push(Event::Exchange(server, exchange));
                 }
                 News::Exchange { .. } => {}
             }

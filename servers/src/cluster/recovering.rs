@@ -173,12 +173,12 @@ impl Servers {
             let asked_at = (moment.now * speed).saturating_sub(waited);
             let depth = recovery.depths.answered([self.id.0, server], asked_at, is_of_one_role);
             recovery.checks.answered(self.id, if is_absent { 0 } else { depth }, moment.now);
-            recovery.checks.signs.answered([self.id.0, server]);
             let served_at = &mut self.site.run().served_at[usize::from(server)];
             *served_at = if is_of_one_role { *served_at } else { (asked_at / speed).max(*served_at) };
         }
         if !matches!(news, CallNews::Asked | CallNews::Connected) && !is_of_one_role {
             let is_answer = matches!(news, CallNews::Answered { .. });
+            recovery.checks.signs.called([self.id.0, server], is_answer, moment.now);
             recovery.failed_calls[self.id.index()] = (!is_answer).then_some(moment.now);
         }
         if self.is_of_driver() && !is_absent {

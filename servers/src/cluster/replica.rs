@@ -474,7 +474,10 @@ impl Servers {
             Event::Signal(signals::Signal::StopFaults(span)) => self.stop_faults(env, span),
             Event::Signal(_) => {}
             Event::Call(server, news) => self.note_call(env, server, news),
-            Event::Served(server, exchange) => self.site.recovery().checks.signs.served([self.id.0, server], exchange),
+            Event::Exchange(server, exchange) => {
+                let now = moment(env).now;
+                self.site.recovery().checks.signs.exchanged([self.id.0, server], &exchange, now);
+            }
             Event::Reply(ticket, reply) => self.reply(env, ticket, &reply),
             Event::Invalid(line) => invariants::report_invalid(env, &line),
             Event::ServerEnded(_, ended) if self.has_finished_steps(env, &ended) => {}

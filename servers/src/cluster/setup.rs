@@ -387,9 +387,9 @@ impl Setup {
                     self.note_call([id, server], news);
                     continue;
                 }
-                Event::Served(server, exchange) => {
+                Event::Exchange(server, exchange) => {
                     let roles = self.roles([id, *server]);
-                    self.seen.signs.iter_mut().for_each(|signs| signs.served(roles, exchange.clone(), Some(now)));
+                    self.seen.signs.iter_mut().for_each(|signs| signs.served(roles, exchange, Some(now)));
                     continue;
                 }
                 Event::Log(line) => _ = self.leader.hear(id, line, &self.cluster.keys.observations),

@@ -26,9 +26,14 @@ impl Servers {
         let (site, now) = (self.site.clone(), self.now(env));
         let moment = moment(env);
         let are_nodes_back = moment.phase != RunPhase::Faults && site.recovery().members.missing(&moment).is_none();
+        let failing = site.recovery().checks.signs.failing_request(&moment);
         let mut run = site.run();
         let speed = run.speed;
         let composer = &mut run.composer;
+        composer.has_failing_request = failing.is_some();
+        if composer.stage == Stage::Drivers && moment.overdue_since.is_some() {
+            composer.failure = composer.failure.take().or(failing);
+        }
         composer.calm_until.take_if(|until| *until <= env.monotonic());
         composer.advance(site.cluster, now, &moment, are_nodes_back);
         let (stage, waited) = (composer.stage, now - composer.since);

@@ -123,6 +123,42 @@ fn a_client_may_turn_to_a_standby_for_good() {
 }
 
 #[test]
+fn a_fallback_hides_no_role_that_keeps_refusing() {
+    let lab = Lab::with(&["notes"]);
+    lab.edit(
+        "notes_driver.py",
+        "def http(request):",
+        "def http(request):\n    return ask(1, request) or ask(2, request)\ndef ask(host, request):",
+    );
+    lab.edit("notes_driver.py", "sys.argv[1]", "sys.argv[host]");
+    lab.edit("notes_driver.py", "int(note) >= saved", "True");
+    let cluster =
+        "recovery = '8s'\nwarm_up = '100ms'\ndriver = 'PYTHON {here}/notes_driver.py {main.address} {spare.address}'
+        [roles.main]\nnode = './notes'\n[roles.spare]\nnode = './notes'";
+    lab.runs(cluster, FAILED_WRITE, 0, PASSED);
+    lab.runs(
+        &format!("environment.BROKEN = '1'\n{cluster}"),
+        FAILED_WRITE,
+        1,
+        "no `PUT` between `main` and the driver",
+    );
+}
+
+#[test]
+fn a_last_command_that_only_reads_hides_no_dead_write_of_a_template() {
+    let lab = Lab::with(&["notes"]);
+    lab.edit("notes_driver.py", "itertools.count(1)", "range(1, 9)");
+    lab.edit("notes_driver.py", "int(note) >= saved", "True");
+    lab.shell(
+        "mkdir template; cd template; echo '#!/bin/sh' | tee eventually_nothing > serial_driver_write; chmod +x *
+        echo 'exec /usr/bin/python3 -S -B $HERE/notes_driver.py n0' >> serial_driver_write",
+    );
+    let cluster = "nodes = 1\nrecovery = '4s'\nnode = './notes'\ntemplates = 'template'\nenvironment.HERE = '{here}'";
+    lab.runs(cluster, FAILED_WRITE, 0, PASSED);
+    lab.runs(&format!("environment.BROKEN = '1'\n{cluster}"), FAILED_WRITE, 1, "no `PUT` between");
+}
+
+#[test]
 fn a_test_that_tolerates_errors_needs_each_kind_of_request_after_the_faults() {
     let lab = Lab::with(&["notes"]);
     lab.edit("notes_driver.py", "itertools.count(1)", "range(1, 9)");

@@ -205,12 +205,11 @@ fn a_driver_that_stays_with_a_dead_server_is_not_blamed_on_the_core() {
 }
 
 #[test]
-fn a_late_recovery_is_slow_unless_the_file_states_a_deadline() {
+fn a_late_recovery_fails_unless_the_file_allows_its_time() {
     let lab = Lab::new();
-    lab.shows(&with_driver("dawdles"), KILL, 0, "slow: 1 run recovered only after");
+    lab.shows(&with_driver("dawdles"), KILL, 1, "raise `recovery`");
     lab.shows(&(with_driver("dawdles") + "recovery = '60s'"), KILL, 1, "liveness");
     lab.shows(&(with_driver("dawdles") + "recovery = '150s'"), KILL, 0, "1 run: 1 passed");
-    assert!(!stdout(&mut vopr(lab.0.path(), RUN), 0).contains("slow:"));
 }
 
 #[test]

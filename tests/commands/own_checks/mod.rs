@@ -326,13 +326,13 @@ while request := json.loads(input()):
     print(json.dumps(error if os.path.exists('busy') else request | {'type': 'echo_ok'}), flush=True)";
 
 #[test]
-fn a_late_recovery_is_slow_for_up_to_ten_minutes() {
+fn a_recovery_within_ten_minutes_is_told_as_late() {
     let lab = Lab::new();
     lab.write("client.py", REFUSES_WHILE_BUSY);
-    for (seconds, code, words) in [(550, 0, "slow: 1 run recovered"), (700, 1, "requests are not answered")] {
+    for (seconds, words) in [(550, "raise `recovery`"), (700, "a much longer wait did not help")] {
         let node = format!("test -e once && touch busy && sleep {seconds} && rm busy; touch once; exec sleep 9999");
         let cluster = format!("nodes = 1\nspeed = 10\nnode = '{node}'\nworkload = 'echo'");
-        lab.shows(&format!("{cluster}\nclient = '{PYTHON} -S {{here}}/client.py'"), RESTART, code, words);
+        lab.shows(&format!("{cluster}\nclient = '{PYTHON} -S {{here}}/client.py'"), RESTART, 1, words);
     }
 }
 

@@ -15,7 +15,6 @@ enum Server {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Verdict {
     Passed,
-    Slow,
     Stalled,
     Other,
 }
@@ -47,7 +46,6 @@ fn verdict(
     let (code, text) = lab.run(&cluster, &faults, heal_at * 1_000);
     let verdict = match code {
         0 if loses_node && !text.contains("failover: in 1 run") => Verdict::Other,
-        0 if text.contains("slow: 1 run") => Verdict::Slow,
         0 => Verdict::Passed,
         1 if text.contains("1 failed") && text.contains("deadline:  ") => Verdict::Stalled,
         _ => Verdict::Other,
@@ -60,10 +58,10 @@ fn agrees(client: &str, may_lose_node: bool) {
     let (lab, mut wrong) = (Lab::with("desk"), String::new());
     lab.write("template/serial_driver_ask", "#!/bin/sh\nexec $DESK test");
     for cell in 0..if may_lose_node { 8 } else { 4 } {
-        let circumstances @ (_, is_stated, _) = (if cell & 1 == 0 { 1 } else { 45 }, cell & 2 != 0, cell & 4 != 0);
+        let circumstances = (if cell & 1 == 0 { 1 } else { 45 }, cell & 2 != 0, cell & 4 != 0);
         for (server, expected) in [
             (Server::InTime, Verdict::Passed),
-            (Server::Late, if is_stated { Verdict::Stalled } else { Verdict::Slow }),
+            (Server::Late, Verdict::Stalled),
             (Server::Never, Verdict::Stalled),
             (Server::Refusing, Verdict::Stalled),
         ] {

@@ -136,7 +136,9 @@ fn the_panic_of_any_thread_fails_and_a_damaged_file_is_no_pass() {
 
 #[test]
 fn own_faults_come_when_the_client_injects_them() {
-    assert!(!says(&mut case("own_faults"), true, &["3 runs: 3 passed"]).contains("no run"));
+    assert!(
+        !says(&mut case("own_faults"), true, &["3 runs: 3 passed", "the fault `cut` had no effect"]).contains("no run")
+    );
     says(&mut case("never_injected"), false, &["has not passed", "no run has injected the fault `kill`"]);
 }
 
@@ -154,12 +156,14 @@ fn each_cluster_of_a_test_runs_its_own_closures() {
 }
 
 #[test]
-fn a_known_bug_does_not_fail() {
+fn a_known_bug_fails_only_as_a_regression() {
     fs::write(store().join("known.toml"), "").unwrap();
     says(&mut case("known_bug"), false, &["the number is lost"]);
     let cluster = format!("{FOLDER}/target/debug/vopr-test/store.cases.known_bug/cluster.toml");
     vopr(store(), "known add --reason planted --system").arg(cluster).arg(&saved("known_bug")[0]).assert().success();
-    says(&mut case("known_bug"), true, &["or is a known bug"]);
+    says(&mut case("known_bug"), false, &["still fails"]);
+    saved("known_bug").iter().for_each(|file| fs::remove_file(file).unwrap());
+    says(&mut case("known_bug"), true, &[]);
 }
 
 #[test]

@@ -64,7 +64,9 @@ pub(super) fn run(line: &Line, suites: &[Suite], shares: &mut [Announced]) -> Re
         terminal::tell(&text::printable(&last_line(&codes, &rows)));
     }
     // The worst result comes first, so that a script which reads only the top of the document sees no false pass.
-    results.sort_by_key(|(code, output)| (*code == exit::CLEAN, *code, output.is_empty()));
+    // A job may forgive what a campaign finds, so a finding must not hide a suite that was not searched.
+    let is_finding = |code| code == exit::VIOLATION && line.is(&["fuzz"]);
+    results.sort_by_key(|(code, output)| (*code == exit::CLEAN, is_finding(*code), *code, output.is_empty()));
     let mut documents = results.iter().map(|(_, output)| serde_json::from_slice::<Value>(output).ok());
     if let Some(Some(Value::Object(mut first))) = documents.next() {
         first.insert("others".into(), documents.flatten().collect());

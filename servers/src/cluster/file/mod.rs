@@ -437,7 +437,7 @@ mod tests {
     fn what_only_resembles_a_mistake_is_accepted() {
         for key in [
             "environment.timeout = '5s'",
-            "[admin]\nbackup = 'b'\nrestore = 'c'",
+            "[admin]\nbackup = 'b'\n'restore' = 'c'",
             "[environment]\n'timeout' = '5s'\nspeed = 'high'",
             "prepare = 'sh setup'\n[files]\nsetup = 'b'",
             "join = \"a\\n--sync\\n  false\\norg.Main\"",

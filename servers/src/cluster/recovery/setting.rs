@@ -22,6 +22,7 @@ pub(in crate::cluster) struct Setting {
     pub names_of_roles: Vec<String>,
     /// Whether some roles may keep calling each other, apart from a test and a workload.
     pub has_calls: bool,
+    pub has_templates: bool,
     /// How many times as fast as the world's time the machines' clocks run.
     pub speed: Time,
     /// In the world's time: the time for a recovery, and that for an administrative command.
@@ -73,6 +74,7 @@ impl Setting {
             names: ["db", "api-0", "api-1", "driver"].map(String::from).into(),
             names_of_roles: ["db", "api", "api", "driver"].map(String::from).into(),
             has_calls: true,
+            has_templates: false,
             speed: 1,
             recovery: 60 * SECOND,
             command_max: 10 * SECOND,

@@ -19,6 +19,19 @@ const BEGINNINGS_MAX: usize = 8;
 /// Further kinds of requests are keys.
 const SIGNS_MAX: usize = 2_000;
 
+/// How a sign has fared in this run.
+#[derive(Clone)]
+struct Attempts {
+    successes: u32,
+    last_at: Time,
+    has_last_failed: bool,
+}
+
+/// After a failover, the calls between two roles may go the other way.
+fn pair([one, other]: [usize; 2]) -> [usize; 2] {
+    [one.min(other), one.max(other)]
+}
+
 /// The signs that have shown, each with its times and the beginnings of its replies.
 #[derive(Clone, Debug, Default)]
 pub(in crate::cluster) struct Shown(BTreeMap<Sign, (Vec<Time>, BTreeSet<String>)>);
@@ -33,18 +46,15 @@ impl Shown {
         }
     }
 
-    pub(crate) fn answered(&mut self, mut roles: [usize; 2], at: Option<Time>) {
-        // After a failover, the calls between two roles may go the other way.
-        roles.sort_unstable();
+    pub(crate) fn answered(&mut self, roles: [usize; 2], at: Option<Time>) {
         if roles[0] != roles[1] {
-            self.add(Sign::Call(roles), at, None);
+            self.add(Sign::Call(pair(roles)), at, None);
         }
     }
 
-    pub(crate) fn served(&mut self, mut roles: [usize; 2], Exchange { kinds, reply }: Exchange, at: Option<Time>) {
-        roles.sort_unstable();
-        for kind in kinds.into_iter().filter(|kind| !kind.is_empty()) {
-            self.add(Sign::Request(roles, kind), at, reply.as_ref());
+    pub(crate) fn served(&mut self, roles: [usize; 2], Exchange { kinds, reply }: &Exchange, at: Option<Time>) {
+        for kind in kinds.iter().filter(|kind| !kind.is_empty() && reply.is_some()) {
+            self.add(Sign::Request(pair(roles), kind.clone()), at, reply.as_ref());
         }
     }
 
@@ -77,6 +87,8 @@ pub(in crate::cluster) struct Signs {
     setting: Rc<Setting>,
     /// Those of the heal phase.
     shown: Option<Shown>,
+    /// Of pairs of roles, and of the requests of templates.
+    attempts: BTreeMap<Sign, Attempts>,
     /// Whether a node has stated a check in this run.
     pub has_checking_node: bool,
     /// Whether the operator has changed the members or their programs, so that the dry run is of another cluster.
@@ -85,7 +97,7 @@ pub(in crate::cluster) struct Signs {
 
 impl Signs {
     pub(super) fn new(setting: Rc<Setting>) -> Signs {
-        Signs { setting, shown: None, has_checking_node: false, is_rearranged: false }
+        Signs { setting, shown: None, attempts: BTreeMap::new(), has_checking_node: false, is_rearranged: false }
     }
 
     pub(super) fn begin(&mut self, moment: &Moment) {
@@ -97,19 +109,50 @@ impl Signs {
     }
 
     fn roles(&self, machines: [u8; 2]) -> [usize; 2] {
-        machines.map(|id| self.setting.roles[usize::from(id)])
+        pair(machines.map(|id| self.setting.roles[usize::from(id)]))
     }
 
-    pub(crate) fn answered(&mut self, machines: [u8; 2]) {
-        let roles = self.roles(machines);
-        self.shown.iter_mut().for_each(|shown| shown.answered(roles, None));
+    fn attempt(&mut self, sign: Sign, has_succeeded: bool, now: Time) {
+        let successes = self.attempts.get(&sign).map_or(0, |it| it.successes) + u32::from(has_succeeded);
+        self.attempts.insert(sign, Attempts { successes, last_at: now, has_last_failed: !has_succeeded });
     }
 
-    pub(crate) fn served(&mut self, machines: [u8; 2], exchange: Exchange) {
+    /// A call between two machines has been answered, or has failed.
+    pub(crate) fn called(&mut self, machines: [u8; 2], is_answered: bool, now: Time) {
         let roles = self.roles(machines);
-        if let Some(shown) = &mut self.shown {
-            shown.served(roles, exchange, None);
+        self.attempt(Sign::Call(roles), is_answered, now);
+        self.shown.iter_mut().filter(|_| is_answered).for_each(|shown| shown.answered(roles, None));
+    }
+
+    pub(crate) fn exchanged(&mut self, machines: [u8; 2], exchange: &Exchange, now: Time) {
+        let roles = self.roles(machines);
+        if self.setting.has_templates {
+            for kind in exchange.kinds.iter().take(2).filter(|kind| !kind.is_empty()) {
+                self.attempt(Sign::Request(roles, kind.clone()), exchange.reply.is_some(), now);
+            }
         }
+        self.shown.iter_mut().for_each(|shown| shown.served(roles, exchange, None));
+    }
+
+    /// Whether a sign may still be tried: it was, or the phase has begun, within a third of `recovery`.
+    fn is_tried(&self, sign: &Sign, moment: &Moment) -> bool {
+        let last_at = self.attempts.get(sign).map_or(0, |it| it.last_at);
+        moment.now < last_at.max(moment.since) + self.setting.recovery / 3
+    }
+
+    fn is_due(&self, moment: &Moment) -> bool {
+        let is_whole = moment.absent.or(moment.damaged).is_empty() && !moment.is_excused && !self.is_rearranged;
+        moment.phase == RunPhase::Heal && moment.has_faults && is_whole
+    }
+
+    /// The words for a kind of request of the templates that has worked in this run, and has only failed since. They
+    /// have no dry run, since each run draws its commands.
+    pub(crate) fn failing_request(&self, moment: &Moment) -> Option<Shortfall> {
+        let is_failing = |(sign, it): &(&Sign, &Attempts)| {
+            matches!(sign, Sign::Request(..)) && it.successes > 1 && it.has_last_failed && self.is_tried(sign, moment)
+        };
+        let (sign, _) = self.attempts.iter().find(is_failing).filter(|_| self.is_due(moment))?;
+        Some(self.never_again(sign, moment))
     }
 
     pub(crate) fn stated(&mut self, message: &str) {
@@ -118,12 +161,10 @@ impl Signs {
 
     /// The first sign that is missing. `healed_at` is the end of the faults.
     pub(super) fn lost(&self, moment: &Moment, healed_at: Time) -> Option<Lost> {
-        let is_whole = moment.absent.or(moment.damaged).is_empty() && !moment.is_excused && !self.is_rearranged;
         let may_have_any = self.setting.has_calls || self.has_checking_node;
-        let is_due = moment.phase == RunPhase::Heal && moment.has_faults && is_whole && may_have_any;
-        let Shown(shown) = self.shown.as_ref().filter(|_| is_due)?;
+        let Shown(shown) = self.shown.as_ref().filter(|_| may_have_any && self.is_due(moment))?;
         let first: &'static Habits = (self.setting.long_dry_run)(None);
-        // A role that has turned to another one, such as a standby, may have left its former partners for good.
+        // A role that has turned to another one, such as a standby, may no longer even try its former partners.
         let has_turned = |role: &usize| {
             let is_new = |sign: &Sign| matches!(sign, Sign::Call(roles) if roles.contains(role));
             shown
@@ -136,8 +177,9 @@ impl Signs {
                 usual.replies.is_empty() || usual.replies.len() > BEGINNINGS_MAX || !replies.is_disjoint(&usual.replies)
             };
             let replies = shown.get(sign).map(|(_, replies)| replies);
-            let is_needless =
-                matches!(sign, Sign::Call(roles) | Sign::Request(roles, _) if roles.iter().any(has_turned));
+            let is_left =
+                |roles: &[usize; 2]| roles.iter().any(has_turned) && !self.is_tried(&Sign::Call(*roles), moment);
+            let is_needless = matches!(sign, Sign::Call(roles) | Sign::Request(roles, _) if is_left(roles));
             if !usual.recurs || is_needless || replies.is_some_and(|it| is_like(it, usual)) {
                 return None;
             }
@@ -151,16 +193,18 @@ impl Signs {
     }
 
     pub(super) fn shortfall(&self, Lost { sign, is_odd }: Lost, moment: &Moment) -> Shortfall {
+        let (Sign::Request(_, kind), true) = (sign, is_odd) else { return self.never_again(sign, moment) };
+        let replies = self.shown.iter().flat_map(|shown| &shown.0[sign].1).map(|it| format!("`{it}`"));
+        Shortfall::Undecided(format!(
+            "after the faults, each reply to `{kind}` begins with {}, and none does without faults; \
+             `vopr timeline` shows the replies",
+            replies.collect::<Vec<_>>().join(" or ")
+        ))
+    }
+
+    fn never_again(&self, sign: &Sign, moment: &Moment) -> Shortfall {
         let between = |roles: &[usize; 2]| roles.map(|role| self.setting.name_of_role(role)).join(" and ");
         let what = match sign {
-            Sign::Request(_, kind) if is_odd => {
-                let replies = self.shown.iter().flat_map(|shown| &shown.0[sign].1).map(|it| format!("`{it}`"));
-                return Shortfall::Undecided(format!(
-                    "after the faults, each reply to `{kind}` begins with {}, and none does without faults; \
-                     state a check only after a success, or add a `final`",
-                    replies.collect::<Vec<_>>().join(" or ")
-                ));
-            }
             Sign::Call(roles) => format!("no call between {} succeeds again", between(roles)),
             Sign::Request(roles, kind) => format!("no `{kind}` between {} succeeds again", between(roles)),
             Sign::Check(message) => format!("the check `{message}` is never stated again"),

@@ -56,6 +56,7 @@ impl Recovery {
             names: (0..machines).map(|id| cluster.roster.name(id)).collect(),
             names_of_roles: (0..machines).map(|id| cluster.name_of_role(id, nodes)).collect(),
             has_calls: keys.driver.is_some() && !keys.is_test || cluster.role_of_machine(nodes - 1, nodes) > 0,
+            has_templates: keys.templates.is_some(),
             speed,
             recovery: if keys.recovery.is_some() { own } else { own.max(shape.heal_max) },
             command_max: cluster.command_max() / speed,

@@ -49,11 +49,11 @@ pub(super) fn with_jobs(mut files: Files) -> Files {
         let build = "          if ! git cat-file";
         let is_built =
             r#"          [ ! -x "$RUNNER_TEMP/before" ] || { echo "built=true" >> "$GITHUB_OUTPUT"; exit; }"#;
-        let at_night = "      - name: Look for the findings";
+        let after_comparing = "      # Plain `actions/cache` would save";
         // An earlier commit without the server has nothing to compare it with.
         *workflow = workflow
             .replace("/before\" --seed 1", "/before\" --runs 0 --inputs 0 --seed 1")
-            .replace(at_night, &[template!("head.yml"), at_night].concat())
+            .replace(after_comparing, &[template!("head.yml"), after_comparing].concat())
             .replace(build, &format!("{is_built}\n{build}"))
             .replace("--time 1h --jobs 4", "--time 30m --jobs 4 --system kimberlite")
             .replace("Search for an hour", "Search the replica for half an hour")

@@ -107,8 +107,8 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
     let (system, bugs) = arguments.system.resolve_within(arguments.limits.of_a_run())?;
     let partition = arguments.partition.unwrap_or(Partition::WHOLE);
     let (selection, runs) = partition.divide(arguments.scenarios.resolve(system)?, system, arguments.iterations);
-    // A run that saves nothing leaves no folder.
-    if arguments.save_passed || arguments.output_directory.path.exists() {
+    // A run that saves nothing leaves no folder, so only one that is there, or cannot be, is checked.
+    if arguments.save_passed || !matches!(arguments.output_directory.path.try_exists(), Ok(false)) {
         arguments.output_directory.prepare()?;
     }
     arguments.reports.prepare()?;
