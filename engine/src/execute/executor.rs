@@ -150,21 +150,21 @@ impl Executor {
 
     /// If servers have missed the default deadline in a new way, adds to the violation what a longer run shows.
     fn tell_late_from_never(&mut self, case: &Case, options: RunOptions, outcome: &mut Outcome) {
-        let (system, cause) = (self.engine.system(), Cause::of(outcome));
+        let (system, stall) = (self.engine.system(), Cause::of(outcome));
         let Verdict::Violated(violation) = &mut outcome.verdict else { return };
-        let is_stated = system.description().and_then(|it| it.roster()).is_some_and(|it| it.has_deadline);
-        let is_open = !is_stated && options.confirms_stall && !violation.seen.contains(CAME_BACK);
+        let has_deadline = system.description().and_then(|it| it.roster()).is_some_and(|it| it.has_deadline);
+        let is_open = !has_deadline && options.confirms_stall && !violation.seen.contains(CAME_BACK);
         let deadline = violation.seen.find(DEADLINE_WAS).filter(|_| is_open);
-        let Some((at, cause)) = deadline.zip(cause).filter(|(_, it)| self.confirmed.insert(it.clone(), 1).is_none())
+        let Some((at, stall)) = deadline.zip(stall).filter(|(_, it)| self.confirmed.insert(it.clone(), 1).is_none())
         else {
             return;
         };
         (self.on_suspicion)(true);
         let other = self.engine_past_known.get_or_insert_with(|| Engine::without_coverage(system));
-        let later = other.run(case, RunOptions { waits_longer: true, ..options });
+        let longer = other.run(case, RunOptions { waits_longer: true, ..options });
         if other.has_passed() {
             violation.seen.insert_str(at, LATE);
-        } else if Cause::of(&later) == Some(cause) {
+        } else if Cause::of(&longer) == Some(stall) {
             violation.seen.insert_str(at, NEVER);
         }
     }

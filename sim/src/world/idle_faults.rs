@@ -7,6 +7,7 @@ use crate::world::core::Core;
 use crate::world::system::{Env, System};
 
 /// What has to meet this fault; `None` if it takes effect by itself.
+#[allow(clippy::match_same_arms, reason = "a line for each family of faults")]
 fn awaited_by(what: &ActionKind) -> Option<Awaited> {
     use ActionKind as A;
     Some(match what {

@@ -27,7 +27,9 @@ impl Lab {
             fs::copy(file.path(), here.path().join(file.file_name())).unwrap();
         }
         let lab = Lab(here);
-        programs.iter().for_each(|name| lab.shell(&format!("cc -w {name}.c -o {name} -lpthread")));
+        for name in programs {
+            lab.shell(&format!("cc -w {name}.c -o {name} -lpthread"));
+        }
         lab
     }
 

@@ -162,7 +162,9 @@ fn a_known_bug_fails_only_as_a_regression() {
     let cluster = format!("{FOLDER}/target/debug/vopr-test/store.cases.known_bug/cluster.toml");
     vopr(store(), "known add --reason planted --system").arg(cluster).arg(&saved("known_bug")[0]).assert().success();
     says(&mut case("known_bug"), false, &["still fails"]);
-    saved("known_bug").iter().for_each(|file| fs::remove_file(file).unwrap());
+    for file in saved("known_bug") {
+        fs::remove_file(file).unwrap();
+    }
     says(&mut case("known_bug"), true, &[]);
 }
 

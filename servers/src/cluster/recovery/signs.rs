@@ -230,7 +230,9 @@ mod tests {
     fn only_a_sign_without_a_long_pause_recurs() {
         let recurs = |seconds: &[Time], recovery| {
             let (mut shown, sign) = (Shown::default(), Sign::Check(String::new()));
-            seconds.iter().for_each(|at| shown.add(sign.clone(), Some(at * SECOND), None));
+            for at in seconds {
+                shown.add(sign.clone(), Some(at * SECOND), None);
+            }
             shown.usual([0, 18 * SECOND], recovery * SECOND)[&sign].recurs
         };
         assert!(recurs(&[5, 10, 15], 60) && !recurs(&[5, 10, 15], 10), "the time for a recovery has to hold several");
