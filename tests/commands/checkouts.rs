@@ -49,6 +49,47 @@ fn the_pull_request_is_small_and_stays_so_after_a_build() {
 }
 
 #[test]
+fn the_launcher_passes_the_format_check_and_fuzzers_get_the_corrections() {
+    let root = checkout("0.9.1");
+    let here = root.path();
+    vopr(here, "init").assert().code(0).stdout(contains("    vopr/corrected cargo fuzz run "));
+    bash(here, "rustfmt --edition 2021 --check crates/vopr-launcher/src/main.rs").code(0);
+    // This stands in for the script.
+    write(here, "vopr/corrected", "for last; do :; done; echo $1 $2 $3 | install -D /dev/stdin $BUILT/$last");
+    let built = "BUILT=target/corrected/vopr/fuzz/target/x86_64-unknown-linux-gnu/release";
+    bash(here, &format!("{built} OUT=$PWD VOPR_FUZZ_TARGETS=swarm bash .clusterfuzzlite/build.sh; cat swarm"))
+        .code(0)
+        .stdout("cargo fuzz build\n");
+}
+
+#[test]
+fn no_other_program_replays_the_system_of_a_checkout() {
+    let here = checkout("0.9.1");
+    vopr(here.path(), "init").assert().code(0);
+    write(here.path(), "input", "");
+    fs::copy(root().join(KNOWN_BUG), here.path().join("bug.kmb")).expect("a copy");
+    for line in
+        ["input --target byzantine_dvc --system kimberlite", "bug.kmb --system kimberlite", "bug.kmb --system vsr"]
+    {
+        vopr(here.path(), &format!("repro {line}")).assert().code(2).stderr(contains("`cargo run --bin vopr --` does"));
+    }
+    vopr(here.path(), "repro input --target byzantine_dvc --system vsr").assert().code(0);
+}
+
+#[test]
+fn an_own_scenario_is_listed_and_gets_the_share_of_a_built_in_one() {
+    let here = directory();
+    write(here.path(), "vopr.toml", "[[suite]]\nname = 'replica'\nsystem = 'vsr'\nfiles.mine = 'mine.toml'");
+    write(here.path(), "mine.toml", "name = 'mine'\ndescription = 'Nothing happens.'");
+    for line in ["scenarios", "scenarios mine", "scenarios --filter happens", "scenarios --json"] {
+        vopr(here.path(), line).assert().code(0).stdout(contains("Nothing happens."));
+    }
+    let report = crate::support::json(&mut vopr(here.path(), "fuzz --runs 60 --seed 1 --json"), 0);
+    let own = report["targets"].as_array().expect("a list").iter().find(|it| it["target"] == "mine").expect("its row");
+    assert!(matches!(own["runs"].as_u64(), Some(1..=3)), "{report}");
+}
+
+#[test]
 fn a_checkout_changes_the_supplied_test_by_a_copy_a_rename_or_one_line() {
     let root = checkout("0.9.1");
     let here = root.path();

@@ -102,6 +102,15 @@ fn a_comparison_of_a_build_with_itself_says_so() {
 }
 
 #[test]
+#[ignore = "a sweep, for .ci/run"]
+fn no_scenario_differs_between_a_build_and_itself() {
+    let here = directory();
+    let mut regress = vopr(here.path(), "regress --seed 1 --inputs 1 --runs 1 --before");
+    let text = stdout(regress.arg(env!("CARGO_BIN_EXE_vopr")), 0);
+    assert!(text.contains("; 0 run differently"), "{text}");
+}
+
+#[test]
 fn the_earlier_program_has_to_be_a_build_of_vopr() {
     let here = directory();
     vopr(here.path(), "regress --before true").assert().code(2).stderr(predicate::str::contains("no build of vopr"));

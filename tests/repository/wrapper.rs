@@ -57,6 +57,19 @@ fn cargo_fuzz_instruments_the_system_and_not_the_simulator() {
 }
 
 #[test]
+fn fuzzers_count_only_the_packages_that_a_project_names() {
+    let (home, asked) = (directory(), format!("{PASS} {COUNTERS} {SANITIZER}"));
+    for engine in ["", "libfuzzer"] {
+        let passed = ["raft", "raft-proto", "vopr-sim"].map(|package| {
+            let mut wrapper = wrapper(home.path(), package, &asked);
+            stdout(wrapper.env("VOPR_FUZZED", "log raft").env("FUZZING_ENGINE", engine), 0)
+        });
+        assert_eq!(passed.each_ref().map(|it| it.contains(PASS)), [true, false, false], "{engine}");
+        assert!(passed[1].contains(SANITIZER));
+    }
+}
+
+#[test]
 fn only_the_chosen_crates_get_edges() {
     let chosen = "--vopr-edges=raft,my-system";
     assert!(passed("raft", chosen).contains(FLAGS) && passed("my-system", chosen).contains(FLAGS));

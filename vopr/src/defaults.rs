@@ -3,6 +3,7 @@
 
 use std::ffi::OsStr;
 use std::path::Path;
+use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use clap::{Arg, Command};
@@ -19,10 +20,20 @@ use engine::stored::kmb::Failure;
 use engine::systems::{SystemEntry, default_system};
 
 static NAMED: AtomicBool = AtomicBool::new(false);
+/// The words for it, if another program has the code of the project.
+static LACKS_CODE: OnceLock<String> = OnceLock::new();
 
 /// Whether an option, the variable, `vopr.toml` or the program itself has named the system.
 pub(crate) fn is_system_named() -> bool {
     NAMED.load(Ordering::Relaxed)
+}
+
+/// Fails if this is a system of a project whose code another program has. A replay would pass whatever that code does.
+pub(crate) fn check_has_code_of(system: &str) -> Result<(), Error> {
+    let Some(lacks) = LACKS_CODE.get() else { return Ok(()) };
+    Suites::here()?
+        .of_system(system)
+        .map_or(Ok(()), |_| Err(Error::usage(format!("{lacks}; run that command instead"))))
 }
 
 /// The command with the defaults for this command line. `chosen` is the system of the option or the variable. `is_own`:
@@ -49,7 +60,9 @@ pub(crate) fn apply(
                 "{lacks}; run that command instead, or choose a built-in system with --system"
             )));
         }
-        if !line.has("here") {
+        if line.is(&["repro"]) {
+            LACKS_CODE.get_or_init(|| lacks);
+        } else if !line.has("here") {
             terminal::tell(&format!("{} {lacks}", styled(DOUBTFUL, "warning:")));
         }
     }

@@ -55,10 +55,10 @@ impl Pool {
         let (next, system) = (AtomicUsize::new(0), self.system);
         let work = |judge: &mut Option<ReplayWorker>| {
             let (mut executor, mut results) = (None, Vec::new());
-            let new = || Executor::new(Engine::for_variants(system), Known::default());
-            let mut run = |case: &Case, branch| match judge {
+            let new = |are_branches| Executor::new(Engine::for_variants(system, are_branches), Known::default());
+            let mut run = |case: &Case, branch: Option<Branch>| match judge {
                 Some(judge) => judge.run_branch(case, branch),
-                None => Ok(Judged::of(executor.get_or_insert_with(new), case, branch)),
+                None => Ok(Judged::of(executor.get_or_insert_with(|| new(branch.is_some())), case, branch)),
             };
             while let number = next.fetch_add(1, Ordering::Relaxed)
                 && number < count

@@ -232,25 +232,26 @@ impl ReplayWorker {
 
 /// Runs the cases that arrive at the standard input, until it ends.
 pub fn serve() -> Result<u8, Error> {
-    let mut executors = [None, None];
+    let mut executors = [None, None, None];
     worker::serve(|frame| {
         let answer = judge(&mut executors, frame).map_err(|error| error.to_string());
         serde_json::to_vec(&answer).map_err(|error| Error::Internal(format!("no result: {error}")))
     })
 }
 
-/// Runs the case in a frame. An engine without coverage and one with it are kept for the next case of the same system and bugs.
-fn judge(kept: &mut [Option<(Executor, Vec<String>)>; 2], frame: &[u8]) -> Result<Answer, Error> {
+/// Runs the case in a frame. A plain engine, one with coverage and one for branches are kept for the next case of the same
+/// system and bugs.
+fn judge(kept: &mut [Option<(Executor, Vec<String>)>; 3], frame: &[u8]) -> Result<Answer, Error> {
     let (bytes, kind, branch) = parts(frame).ok_or_else(|| Error::usage("a frame without a case"))?;
     let Failure { case, origin, .. } = Failure::decode(bytes).map_err(|error| Error::usage(error.to_string()))?;
     let is_first = kept.iter().all(Option::is_none);
-    let kept = &mut kept[usize::from(kind == COVERAGE)];
+    let kept = &mut kept[if branch.is_some() { 2 } else { usize::from(kind == COVERAGE) }];
     let same = kept.take().filter(|(it, bugs)| it.engine.system().name == case.system && *bugs == case.bugs);
     let new = |engine| (Executor::new(engine, Known::default()), case.bugs.clone());
     let (executor, _) = kept.insert(match same {
         Some(same) => same,
         None if kind == COVERAGE => new(Engine::for_case(&case)?),
-        None => new(Engine::for_variants(Engine::for_case(&case)?.system())),
+        None => new(Engine::for_variants(Engine::for_case(&case)?.system(), branch.is_some())),
     });
     if kind == TRACED {
         executor.engine.run(&case, RunOptions::RECORDED);

@@ -7,9 +7,10 @@
 use std::collections::BinaryHeap;
 use std::path::{Path, PathBuf};
 
-use sim::RunOptions;
+use sim::observers::coverage::regions::is_combination;
 use sim::plan::codec::steps::join_input;
 use sim::{Case, Plan, Verdict, plan::codec};
+use sim::{Feature, RunOptions};
 
 use crate::base::error::Error;
 use crate::base::files::{self, Existing};
@@ -18,7 +19,7 @@ use crate::search::targets::Target;
 use crate::stored::by_system;
 use crate::stored::kmb::{FILE_BYTES_MAX, Failure, Origin, read_bounded};
 use crate::stored::packed::{self, Packed, is_packed};
-use crate::systems::Engine;
+use crate::systems::{Engine, SystemEntry};
 
 /// A file of a corpus.
 pub struct Input {
@@ -215,6 +216,12 @@ fn plans(target: &Target, case: &Case) -> Result<Vec<Plan>, String> {
     let own = scenario.planned_case(target.system.name, &[], &plan(false, &[])).actions;
     plans.extend(case.actions.strip_prefix(own.as_slice()).map(|overlay| plan(false, overlay)));
     Ok(plans)
+}
+
+/// Those of these slots for which a minimized corpus keeps an input. For servers, the regions have other meanings.
+pub fn lasting_slots(system: &SystemEntry, reached: &[u32]) -> Vec<u32> {
+    let has_log = !system.profile.misses(Feature::Log);
+    reached.iter().copied().filter(|slot| system.is_described() || !is_combination(*slot, has_log)).collect()
 }
 
 /// The coverage of an input and the cost of keeping it.

@@ -114,11 +114,11 @@ impl Engine {
         engine.with_snapshots()
     }
 
-    /// An engine for many variants of one case, as `minimize` and `bisect` run them.
-    pub(crate) fn for_variants(system: &'static SystemEntry) -> Self {
+    /// An engine for many variants of one case, as `minimize` runs them, or for its branches, as `bisect` does.
+    pub(crate) fn for_variants(system: &'static SystemEntry, are_branches: bool) -> Self {
         let engine = Engine::without_coverage(system);
-        // A mistake in a user's `System::copy` must not change a minimized file, and other runs take milliseconds.
-        if system.is_described() { engine.with_snapshots() } else { engine }
+        // A mistake in a user's `System::copy` must not change a minimized file.
+        if are_branches || system.is_described() { engine.with_snapshots() } else { engine }
     }
 
     fn with_snapshots(mut self) -> Self {

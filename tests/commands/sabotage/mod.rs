@@ -4,6 +4,7 @@
 //! system can have through each workload and each way to attach a system.
 
 #[cfg(target_os = "linux")]
+mod artifacts;
 mod entry_points;
 #[cfg(all(feature = "servers", target_os = "linux", target_arch = "x86_64"))]
 mod servers;

@@ -81,13 +81,15 @@ command = \"{command}\"
 
 use vopr::FuzzSetup;
 
-/// The system and its known causes.
+/// The system, its known causes, and the command that replays a crash.
 pub fn setup() -> FuzzSetup {{
-    let known = include_str!(\"../{}{known}\");
-    {setup}.known(\"{known}\", known)
+    let known = include_str!(\"../{root}{known}\");
+    let project = include_str!(\"../{root}vopr.toml\");
+    let setup = {setup};
+    setup.known(\"{known}\", known).project(project)
 }}
 ",
-            root_from(fuzz)
+            root = root_from(fuzz)
         );
         files.extend([
             ("vopr.toml".into(), project),

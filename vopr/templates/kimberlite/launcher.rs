@@ -36,7 +36,8 @@ fn run() -> Result<ExitCode, Box<dyn std::error::Error>> {
         }
     }
     let is_parts = |word: &OsString| word.to_string_lossy().ends_with("kimberlite+parts");
-    if arguments.iter().chain(&env::var_os("VOPR_SYSTEM")).any(is_parts) {
+    let system = env::var_os("VOPR_SYSTEM");
+    if arguments.iter().chain(&system).any(is_parts) {
         let optimized = "profile.release.package.vopr-vsr.opt-level=3";
         build.args(["--no-default-features", "--config", optimized]);
     }
@@ -44,7 +45,8 @@ fn run() -> Result<ExitCode, Box<dyn std::error::Error>> {
     build.env_remove("RUSTUP_TOOLCHAIN");
     build.arg("--target-dir").arg(&target);
     if !build.current_dir(&folder).status()?.success() {
-        return Err("the program in vopr/ cannot be built; if a type changed, mend vopr/adapter".into());
+        let error = "the program in vopr/ cannot be built; if a type changed, mend vopr/adapter";
+        return Err(error.into());
     }
     let mut program = Command::new(target.join("release/vopr-checkout"));
     program.args(arguments);

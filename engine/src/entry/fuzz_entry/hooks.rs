@@ -5,7 +5,8 @@ use std::ffi::{CStr, c_char, c_int};
 use std::path::PathBuf;
 use std::sync::LazyLock;
 
-use super::{Setup, opening::Opening, pace, run, start, test, verdict, with_entry};
+use super::artifacts::{self, End};
+use super::{Setup, merge, opening::Opening, pace, run, start, verdict, with_entry};
 use crate::base::error::Error;
 use crate::base::{exit, terminal};
 use crate::search::counters;
@@ -29,7 +30,7 @@ const FLAGS: [&CStr; 2] = [
 
 /// The file into which `cargo fuzz fmt` wants an input printed instead of run.
 static PRINT_TO: LazyLock<Option<PathBuf>> =
-    LazyLock::new(|| std::env::var_os("RUST_LIBFUZZER_DEBUG_PATH").map(PathBuf::from));
+    LazyLock::new(|| std::env::var_os(artifacts::PRINT_VARIABLE).map(PathBuf::from));
 
 /// Whether libFuzzer minimizes a corpus, as in `cargo fuzz cmin`. It then needs the edges of each input alone.
 static IS_MERGING: LazyLock<bool> =
@@ -50,6 +51,10 @@ pub unsafe fn initialize(target: &str, setup: Setup, count: *mut c_int, argument
     let opening = Opening::of(target, std::env::args_os());
     or_exit(opening.and_then(|opening| with_entry(target, |entry| entry.opening = opening)));
     let mut flags = FLAGS.to_vec();
+    if std::env::args_os().any(|argument| argument == "-merge=1") {
+        // Otherwise, each input would stay that has one feature more than all shorter ones.
+        flags.push(c"-set_cover_merge=1");
+    }
     let head = or_exit(with_entry(target, |entry| head_file(&system_folder(&entry.settings.directory), target)));
     if or_exit(pace::begin(&head)) {
         // libFuzzer would take the skipped inputs for those of another process, and run them after all.
@@ -77,14 +82,18 @@ pub fn test_input(target: &str, input: &[u8]) -> i32 {
             // A merge drops each input without a feature of its own, and nobody knows what this one reaches.
             counters::publish_unique();
         } else if *IS_MERGING {
-            test(target, input, counters::publish);
+            merge(target, input);
         } else {
             run(target, input);
             conclude(false);
         }
         return 0;
     };
-    let plan = or_exit(with_entry(target, |entry| entry.plan(input)));
+    let mut plan = or_exit(with_entry(target, |entry| entry.plan(input)));
+    let end = or_exit(artifacts::end_at_printed().map_err(|error| Error::Internal(format!("no replay: {error}"))));
+    if end != End::Passes {
+        plan = format!("{plan}\n{}", or_exit(with_entry(target, |entry| entry.save(input, &end))));
+    }
     or_exit(std::fs::write(file, plan + "\n").map_err(|error| Error::io("write", file, &error, "make room for it")));
     -1
 }

@@ -4,9 +4,9 @@
 //! fuzzer saves its own artifact as well. A run that ends at a known cause is neither. `VOPR_BUGS=name,name` switches planted
 //! bugs on; `VOPR_SYSTEM=name` and `VOPR_KNOWN=file` take the place of what a [`Setup`] has compiled in.
 //!
-//! If the system kills the process or hangs, this code cannot save anything. The fuzzer keeps the input, and
-//! `vopr repro --target NAME` converts it to a `.kmb` file.
+//! If the system kills the process or hangs, the fuzzer keeps the input, and `artifacts.rs` makes a `.kmb` file of it.
 
+mod artifacts;
 pub mod hooks;
 mod opening;
 mod pace;
@@ -27,6 +27,7 @@ use crate::cases::cause::Cause;
 use crate::execute::executor::{Executor, Run};
 use crate::execute::past_known;
 use crate::execute::result::RunResult;
+use crate::search::corpus::lasting_slots;
 use crate::search::fuzzing::SAVED_OF_A_RULE;
 use crate::search::mutator::{MutateBytes, Mutator};
 use crate::search::targets::Target;
@@ -34,6 +35,7 @@ use crate::search::{counters, formats};
 use crate::stored::description;
 use crate::stored::kmb::{Failure, Origin, read_bounded};
 use crate::systems::{Engine, SystemEntry};
+use artifacts::End;
 use opening::Opening;
 use setup::Settings;
 pub use setup::Setup;
@@ -73,8 +75,8 @@ struct RunningTarget {
     settings: Settings,
     mutator: Mutator,
     opening: Opening,
-    /// The input that libFuzzer minimizes, and its cause. No other cause is a crash then.
-    minimized: Option<(Vec<u8>, Option<Cause>)>,
+    /// The input that libFuzzer minimizes, and how it ends. No other cause is a crash then.
+    minimized: Option<(Vec<u8>, End)>,
     /// Whether libFuzzer has asked for a mutation. Until then it replays inputs, and each of them gets all checks.
     is_searching: bool,
     /// Whether libFuzzer starts a new process after each crash.
@@ -106,6 +108,14 @@ pub fn test(target: &str, input: &[u8], publish: fn(&[u32])) {
     }
 }
 
+/// Runs one input of libFuzzer's merge.
+fn merge(target: &str, input: &[u8]) {
+    let run = |entry: &mut RunningTarget| {
+        entry.run_alone(input, |reached| counters::publish(&lasting_slots(entry.settings.system, reached)));
+    };
+    with_entry(target, run).unwrap_or_else(|error| panic!("{error}"));
+}
+
 /// Looks up the target, the system and the bugs before the first input, so that an unknown name is not mistaken for a
 /// crash.
 ///
@@ -133,8 +143,10 @@ fn with_entry<T>(target: &str, body: impl FnOnce(&mut RunningTarget) -> T) -> Re
             crate::base::lock_file::check_one_copy_of_properties()?;
             let mut new = RunningTarget::new(target, SETUP.get().settings()?)?;
             terminal::tell(&new.subject());
+            terminal::tell(&format!("vopr: to replay an input: {}", new.settings.replay_of_input(target)));
             if let Some(file) = shrinking::file(&std::env::args_os().skip(1).collect::<Vec<_>>()) {
-                new.minimize(read_bounded(&file).map_err(|error| Error::io("read", &file, &error, "check the path"))?);
+                let minimized = read_bounded(&file).and_then(|input| Ok((input, artifacts::end_at(&file)?)));
+                new.minimized = Some(minimized.map_err(|error| Error::io("run", &file, &error, "check the path"))?);
             }
             *entry = Some(new);
         }
@@ -175,8 +187,7 @@ pub fn describe(target: &str, input: &[u8], to: &mut fmt::Formatter<'_>) -> fmt:
 /// # Errors
 /// If nobody has named the system, and a file in the data directory shows that the input was found on another one.
 pub fn replayed_on(system: &SystemEntry, input: &[u8], directory: &Path, is_named: bool) -> Result<String, Error> {
-    let is_of_input = |kmb: &Failure| matches!(&kmb.origin, Origin::Fuzz { input: found, .. } if found == input);
-    let other = saved(directory).find(|(_, kmb)| is_of_input(kmb) && kmb.case.system != system.name);
+    let other = saved(directory).find(|(_, kmb)| is_of_input(kmb, input) && kmb.case.system != system.name);
     let (name, version) = (system.name, system.version);
     let Some((file, kmb)) = other else {
         let next = if is_named { "" } else { "; if it was found on another system, name that with --system" };
@@ -187,6 +198,10 @@ pub fn replayed_on(system: &SystemEntry, input: &[u8], directory: &Path, is_name
         return Ok(format!("the input is run on {name} {version}, though it was found on {other} ({file})"));
     }
     Err(Error::usage(format!("the input was found on {other} ({file}); add --system {other}, or --system {name}")))
+}
+
+fn is_of_input(kmb: &Failure, input: &[u8]) -> bool {
+    matches!(&kmb.origin, Origin::Fuzz { input: found, .. } if found == input)
 }
 
 /// The failure files of a directory that can be read.
@@ -203,7 +218,7 @@ fn saved(directory: &Path) -> impl Iterator<Item = (PathBuf, Failure)> {
 /// word, hence the `h`; and after a colon it would look for the words of an assertion.
 fn group(cause: &Cause) -> String {
     let (id, words) = (cause.id(), format::printable(&cause.to_string()).replace(':', ""));
-    format!("DEDUP_TOKEN: {id}\npanic: FuzzerHash={id}h {words}")
+    format!("{}{id}\npanic: FuzzerHash={id}h {words}", artifacts::TOKEN)
 }
 
 impl RunningTarget {
@@ -243,9 +258,20 @@ impl RunningTarget {
         text
     }
 
-    fn minimize(&mut self, input: Vec<u8>) {
-        let cause = self.executor.run(self.target.decoded(&self.settings.bugs, &input)).result.cause().cloned();
-        self.minimized = Some((input, cause));
+    /// Makes sure that an input which ends so has a failure file, and says how to replay that.
+    fn save(&mut self, input: &[u8], end: &End) -> String {
+        let directory = &self.settings.directory;
+        let is_same = |kmb: &Failure| kmb.case.system == self.settings.system.name && is_of_input(kmb, input);
+        if let Some((file, _)) = saved(directory).find(|(_, kmb)| is_same(kmb)) {
+            return self.settings.replay_of_file(&file);
+        }
+        let job = self.target.decoded(&self.settings.bugs, input);
+        let kmb = match end {
+            End::Violates(_) => self.executor.run(job).kmb(),
+            _ => Failure::new(job.case, self.settings.system.version, job.origin, None),
+        };
+        let file = kmb.write_new(directory);
+        file.map_or_else(|error| format!("not saved: {error}"), |file| self.settings.replay_of_file(&file))
     }
 
     /// Runs an input of libFuzzer.
@@ -256,7 +282,7 @@ impl RunningTarget {
         self.mutator.saw_run(input, run.engine, run.has_met_known());
         // It takes libFuzzer time to read counters. A merge needs those of every input.
         if !self.is_searching || self.mutator.was_new() {
-            publish(run.engine.reached());
+            publish(&lasting_slots(self.settings.system, run.engine.reached()));
         }
         let goes_past = !self.is_searching || past_known::is_worth_it(input, self.mutator.was_new());
         let run = if goes_past { run.past_known() } else { run };
@@ -266,7 +292,7 @@ impl RunningTarget {
             return;
         }
         match &self.minimized {
-            Some((_, wanted)) if wanted.as_ref() != run.result.cause() => {}
+            Some((_, wanted)) if run.result.cause().is_some_and(|it| *wanted != End::Violates(it.id())) => {}
             Some(_) => self.settings.crash_if_failed(&self.target.name, &run),
             None => self.settings.count(&self.target.name, &run),
         }
@@ -274,7 +300,7 @@ impl RunningTarget {
 
     /// Runs an input in a new engine. A used engine skips the events before a snapshot, has grown its buffers already, and drops
     /// the replicas of its last run, all of which shows in the edges.
-    fn run_alone(&self, input: &[u8], publish: fn(&[u32])) {
+    fn run_alone(&self, input: &[u8], publish: impl Fn(&[u32])) {
         let mut executor = Executor::new(Engine::new(self.settings.system), self.settings.known.clone());
         let run = executor.run(self.target.decoded(&self.settings.bugs, input));
         publish(run.engine.reached());
@@ -303,16 +329,13 @@ impl Settings {
 
     /// Saves a violation, unless it is saved already, and says how to replay it.
     fn report(&self, target: &str, run: &Run<'_>, broken: &Cause) -> String {
-        let Settings { system, bugs, directory, .. } = self;
         let earlier = self.equivalent(&run.case, broken);
         let before = if earlier.is_some() { ", as in " } else { ": " };
-        let saved = earlier.map_or_else(|| run.kmb().write_new(directory), Ok);
+        let saved = earlier.map_or_else(|| run.kmb().write_new(&self.directory), Ok);
         let file = saved.as_ref().map_or_else(|error| format!("not saved: {error}"), |file| format::path(file));
-        let bugs = format::bug_options(bugs);
-        let mut replay =
-            format!("to replay the input: vopr repro INPUT --target {target} --system {}{bugs}", system.name);
-        if let Some(command) = saved.ok().and_then(|file| self.replay_in_project(&file)) {
-            let _ = write!(replay, "\nto replay the failure, in the project's folder: {command}");
+        let mut replay = format!("to replay the input: {}", self.replay_of_input(target));
+        if let Ok(file) = saved {
+            let _ = write!(replay, "\n{}", self.replay_of_file(&file));
         }
         if cfg!(debug_assertions) && broken.invariant == no_panic::NAME {
             replay.push_str("\nthis build has debug assertions, and a release build may not panic there");
@@ -400,18 +423,26 @@ mod tests {
         entry.settings.project = Project::parse("command = 'vopr/ours'", &directory.path().join("vopr.toml")).unwrap();
         let words = crash_of(&mut entry).expect("it breaks");
         assert!(words.contains("in the project's folder: vopr/ours repro failures/failure-"), "{words}");
+        assert!(
+            words.contains("the input: vopr/ours repro INPUT --target") && !words.contains(" vopr repro"),
+            "{words}"
+        );
     }
 
     #[test]
     fn a_known_cause_is_no_crash_and_neither_is_another_one_while_minimizing() {
         let directory = tempfile::tempdir().unwrap();
         let mut entry = entry(directory.path());
-        entry.minimize(Vec::new());
-        assert!(crash_of(&mut entry).is_some());
-        let (_, cause) = entry.minimized.replace((Vec::new(), Some(Cause::new("liveness", "other", None)))).unwrap();
-        assert_eq!(crash_of(&mut entry), None);
+        crash_of(&mut entry).expect("it breaks");
+        let cause = saved(directory.path()).find_map(|(_, kmb)| kmb.cause()).unwrap();
+        for (end, crashes) in
+            [(End::Violates(cause.id()), true), (End::Violates("other".into()), false), (End::Dies, false)]
+        {
+            entry.minimized = Some((Vec::new(), end));
+            assert_eq!(crash_of(&mut entry).is_some(), crashes);
+        }
         entry.minimized = None;
-        entry.executor.known.add(known::KnownBug::of(&cause.unwrap(), "planted"));
+        entry.executor.known.add(known::KnownBug::of(&cause, "planted"));
         assert_eq!(crash_of(&mut entry), None);
     }
 

@@ -6,7 +6,7 @@ use sim::System;
 
 use crate::base::error::Error;
 use crate::base::project::{self, Project};
-use crate::base::text;
+use crate::base::{format, text};
 use crate::stored::known::Known;
 use crate::systems::{SystemEntry, default_system};
 
@@ -16,6 +16,8 @@ pub struct Setup {
     system: Option<Compiled>,
     /// The name of a file, and its text.
     known: Option<(&'static str, &'static str)>,
+    /// The text of `vopr.toml`.
+    project: Option<&'static str>,
 }
 
 #[derive(Clone, Copy)]
@@ -36,23 +38,41 @@ pub(super) struct Settings {
 }
 
 impl Settings {
-    /// The command of the project's own program that replays a failure file, if the project names that program.
-    pub(super) fn replay_in_project(&self, file: &Path) -> Option<String> {
-        let command = text::printable(self.project.command.as_ref()?);
-        let file = file.strip_prefix(self.project.file.parent()?).map_or(path::absolute(file).ok()?, PathBuf::from);
-        Some(format!("{command} repro {}", text::path_argument(&file)))
+    /// What starts the program that has the code of this target.
+    fn command(&self) -> String {
+        text::printable(self.project.command.as_deref().unwrap_or("vopr"))
+    }
+
+    /// The command that replays an input of a target.
+    pub(super) fn replay_of_input(&self, target: &str) -> String {
+        let (command, bugs) = (self.command(), format::bug_options(&self.bugs));
+        format!("{command} repro INPUT --target {target} --system {}{bugs}", self.system.name)
+    }
+
+    /// The line that says how to replay a failure file.
+    pub(super) fn replay_of_file(&self, file: &Path) -> String {
+        let Some(folder) = self.project.file.parent().filter(|_| self.project.command.is_some()) else {
+            return format!("to replay the failure: {} repro {}", self.command(), text::path_argument(file));
+        };
+        let file =
+            file.strip_prefix(folder).map_or_else(|_| path::absolute(file).unwrap_or(file.into()), PathBuf::from);
+        format!(
+            "to replay the failure, in the project's folder: {} repro {}",
+            self.command(),
+            text::path_argument(&file)
+        )
     }
 }
 
 impl Setup {
     /// A system of one's own.
     pub fn of<S: System>() -> Self {
-        Setup { system: Some(Compiled::Own(const { &SystemEntry::of::<S>() })), known: None }
+        Setup { system: Some(Compiled::Own(const { &SystemEntry::of::<S>() })), ..Setup::default() }
     }
 
     /// A system that is built in, by its feature of this crate.
     pub fn built_in(name: &'static str) -> Self {
-        Setup { system: Some(Compiled::BuiltIn(name)), known: None }
+        Setup { system: Some(Compiled::BuiltIn(name)), ..Setup::default() }
     }
 
     /// With the known causes of that system: the text of their file (`include_str!`), and its name for errors.
@@ -61,8 +81,17 @@ impl Setup {
         Setup { known: Some((name, text)), ..self }
     }
 
+    /// With the text of the project's `vopr.toml`. A crash then names the project's `command`, wherever the target runs.
+    #[must_use]
+    pub fn project(self, text: &'static str) -> Self {
+        Setup { project: Some(text), ..self }
+    }
+
     pub(super) fn settings(self) -> Result<Settings, Error> {
-        let project = Project::find()?.unwrap_or_default();
+        let mut project = Project::find()?.unwrap_or_default();
+        if let Some(text) = self.project {
+            project.command = Project::parse(text.trim_start_matches('\u{FEFF}'), Path::new(project::FILE))?.command;
+        }
         let compiled = self.system.map(|system| match system {
             Compiled::BuiltIn(name) => name,
             Compiled::Own(system) => system.name,

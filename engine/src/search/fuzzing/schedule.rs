@@ -2,7 +2,7 @@
 //!
 //! A campaign with one target is a single turn. Several targets take turns: every other turn goes to the target that
 //! has waited longest, and each turn in between goes to the target whose last turn found the most new states per unit
-//! of time.
+//! of time. Beside a project's own scenarios, a target gets a share for each of its scenarios.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
@@ -18,6 +18,7 @@ use crate::search::fuzzing::last_input::Hashes;
 use crate::search::fuzzing::seed_corpus::SeedCorpus;
 use crate::search::fuzzing::turn::Turn;
 use crate::search::sharing::Sharing;
+use crate::search::targets::Target;
 use crate::search::tolerance::Tolerance;
 use crate::stored::kmb::provenance::digest_of_cluster;
 
@@ -120,6 +121,9 @@ impl Campaign {
 impl Running<'_> {
     fn take_turns(&mut self, started: Instant, stop: &AtomicBool) -> Result<(), Error> {
         let campaign = self.campaign;
+        let has_own = campaign.targets.iter().any(|target| target.scenario_of_file().is_some());
+        let weight = |target: &Target| if has_own { target.choice.scenarios().len() as u32 } else { 1 };
+        let weights: Vec<_> = campaign.targets.iter().map(weight).collect();
         for number in 0.. {
             let left = campaign.time.map(|time| time.saturating_sub(started.elapsed()));
             let runs_left =
@@ -127,21 +131,21 @@ impl Running<'_> {
             if number > 0 && (left == Some(Duration::ZERO) || runs_left == Some(0) || self.is_over(stop)) {
                 break;
             }
-            let index = next(&self.summary.shares, number);
+            let index = next(&self.summary.shares, &weights, number);
             let (time, runs) = match (campaign.targets.len(), campaign.runs) {
                 (1, _) => (left, runs_left),
-                // Each target gets an equal share of the inputs, in one turn.
+                // Each target gets its share of the inputs, in one turn.
                 (count, Some(runs)) => {
                     if number == count {
                         break;
                     }
-                    let runs = runs / count as u64 + u64::from((number as u64) < runs % count as u64);
+                    let runs = parts(runs, &weights)[index];
                     if runs == 0 {
                         continue;
                     }
                     (left, Some(runs))
                 }
-                (count, None) => (Some(turn_time(campaign.time, left, count)), None),
+                (_, None) => (Some(turn_time(campaign.time, left, &weights, index)), None),
             };
             let before = (self.summary.shares[index].states.count(), self.summary.shares[index].elapsed);
             if let Some(sharing) = self.sharing {
@@ -177,13 +181,14 @@ impl Running<'_> {
 }
 
 /// The index of the target that takes turn `number`.
-fn next(shares: &[Share], number: usize) -> usize {
+fn next(shares: &[Share], weights: &[u32], number: usize) -> usize {
     let yield_of = |share: &Share| {
         let (states, time) = share.last_turn;
         states as u64 * 1_000_000 / (time.as_millis() as u64).max(1)
     };
     let indices = 0..shares.len();
-    let longest = indices.clone().min_by_key(|index| (shares[*index].ended, *index)).unwrap_or_default();
+    let longest =
+        indices.clone().min_by_key(|index| (shares[*index].ended, weights[*index], *index)).unwrap_or_default();
     if shares[longest].turns == 0 || number.is_multiple_of(2) {
         return longest;
     }
@@ -191,11 +196,21 @@ fn next(shares: &[Share], number: usize) -> usize {
     indices.rev().max_by_key(|index| yield_of(&shares[*index])).unwrap_or(longest)
 }
 
-/// The length of a turn with this number of targets.
-fn turn_time(time: Option<Duration>, left: Option<Duration>, targets: usize) -> Duration {
-    let (Some(time), Some(left)) = (time, left) else { return TURN_ENDLESS };
-    let targets = targets as u32;
-    let turn = (time / (targets * TURNS_EACH)).clamp(TURN_MIN, TURN_MAX).min(time / targets);
+/// Divides the runs. Each target gets one if there are enough, and the first ones get what does not divide.
+fn parts(runs: u64, weights: &[u32]) -> Vec<u64> {
+    let (count, sum) = (weights.len() as u64, weights.iter().copied().map(u128::from).sum::<u128>());
+    let part = |weight: &u32| (u128::from(runs.saturating_sub(count)) * u128::from(*weight) / sum) as u64;
+    let parts: Vec<_> = weights.iter().map(|weight| part(weight) + u64::from(runs >= count)).collect();
+    let left = runs - parts.iter().sum::<u64>();
+    (0..).zip(parts).map(|(index, part)| part + u64::from(index < left)).collect()
+}
+
+/// The length of a turn of the target with this index.
+fn turn_time(time: Option<Duration>, left: Option<Duration>, weights: &[u32], index: usize) -> Duration {
+    let targets = weights.len() as u32;
+    let weighed = |turn: Duration| turn * targets * weights[index] / weights.iter().sum::<u32>();
+    let (Some(time), Some(left)) = (time, left) else { return weighed(TURN_ENDLESS) };
+    let turn = weighed((time / (targets * TURNS_EACH)).clamp(TURN_MIN, TURN_MAX).min(time / targets));
     // If the remaining time is too short for another turn, this turn takes all of it.
     if left < turn + turn / 2 { left } else { turn }
 }
@@ -210,7 +225,7 @@ mod tests {
         let finds = [5, 100, 0];
         let mut order = Vec::new();
         for number in 0..9 {
-            let index = next(&shares, number);
+            let index = next(&shares, &[1; 3], number);
             order.push(index);
             let share = &mut shares[index];
             (share.turns, share.ended) = (share.turns + 1, number + 1);
@@ -220,11 +235,21 @@ mod tests {
     }
 
     #[test]
+    fn a_scenario_gets_the_share_of_one_in_a_group() {
+        assert_eq!(
+            (parts(60, &[29, 1]), parts(8, &[1; 3]), parts(1, &[9, 1])),
+            (vec![58, 2], vec![3, 3, 2], vec![1, 0])
+        );
+        let minute = Some(Duration::from_mins(1));
+        assert_eq!([0, 1].map(|index| turn_time(minute, minute, &[19, 1], index).as_secs()), [19, 1]);
+    }
+
+    #[test]
     fn turns_fit_the_time() {
         let seconds = Duration::from_secs;
-        assert_eq!(turn_time(Some(seconds(3_600)), Some(seconds(3_600)), 15), seconds(60));
-        assert_eq!(turn_time(Some(seconds(30)), Some(seconds(30)), 15), seconds(2), "one each, at least");
-        assert_eq!(turn_time(Some(seconds(3_600)), Some(seconds(80)), 15), seconds(80), "no short last turn");
-        assert_eq!(turn_time(None, None, 15), TURN_ENDLESS);
+        assert_eq!(turn_time(Some(seconds(3_600)), Some(seconds(3_600)), &[1; 15], 0), seconds(60));
+        assert_eq!(turn_time(Some(seconds(30)), Some(seconds(30)), &[1; 15], 0), seconds(2), "one each, at least");
+        assert_eq!(turn_time(Some(seconds(3_600)), Some(seconds(80)), &[1; 15], 0), seconds(80), "no short last turn");
+        assert_eq!(turn_time(None, None, &[1; 15], 0), TURN_ENDLESS);
     }
 }

@@ -178,13 +178,15 @@ impl Builds<'_> {
 
     /// The same with their whole answers. This build gets this kind of request.
     fn ask(&mut self, case: &Case, kind: u8) -> Result<[Answer; 2], Error> {
-        let [before, now] = [Side::Before, Side::Now].map(|side| self.case(side, case));
-        let [before, mut now] = [before, now].map(|case| if case.checks.is_selective() { brief(case) } else { case });
-        if kind == COUNTED {
-            now.marks.clone_from(&case.marks);
+        for (side, judge) in [(Side::Before, 0), (Side::Now, 1)] {
+            let own = self.case(side, case);
+            let mut own = if own.checks.is_selective() { brief(own) } else { own };
+            // A run waits for its marks, so both builds need them.
+            if kind == COUNTED {
+                own.marks.clone_from(&case.marks);
+            }
+            self.judges[judge].hand_over(&own, &[if side == Side::Now || kind == COUNTED { kind } else { PLAIN }])?;
         }
-        self.judges[0].hand_over(&before, &[PLAIN])?;
-        self.judges[1].hand_over(&now, &[kind])?;
         let answers = [self.judges[0].answer()?, self.judges[1].answer()?];
         for (seen, Answer { judged, .. }) in self.seen.iter_mut().zip(&answers) {
             seen.extend((judged.failed() && !case.checks.is_selective()).then(|| judged.ended.clone()));

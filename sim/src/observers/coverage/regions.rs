@@ -49,6 +49,12 @@ pub const REGIONS: [Region; 12] =
 pub const REGIONS: [Region; 13] =
     [CLUSTERS, TRANSITIONS, REPLICAS, OUTCOMES, FAULTS, LIES, EFFECTS, HOW_FAR, PROPERTIES, LOGS, LATE, STEPS, EDGES];
 
+/// Whether a slot stands for a combination of states. There are so many of those that most runs have a new one.
+pub fn is_combination(slot: u32, has_log: bool) -> bool {
+    let is_in = |region: &Region| slot.wrapping_sub(region.start) < region.size;
+    [CLUSTERS, TRANSITIONS, REPLICAS, FAULTS, EFFECTS].iter().any(is_in) || has_log && is_in(&LOGS)
+}
+
 /// The slots of each waypoint.
 pub const WAYPOINT_SLOTS: u32 = 64;
 /// How many waypoints there may be.

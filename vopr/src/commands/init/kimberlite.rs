@@ -77,7 +77,9 @@ slow-parts = ["vopr/kimberlite-slow-parts"]
     let config = "# Whatever the product's configuration says: these make each build slower by minutes.\n\
                   [profile.release]\nlto = false\ncodegen-units = 16\n\n\
                   # The part of the adapter that this checkout owns.\n\
-                  [env]\nVOPR_KIMBERLITE_ADAPTER = { value = \"adapter\", relative = true, force = true }\n";
+                  [env]\nVOPR_KIMBERLITE_ADAPTER = { value = \"adapter\", relative = true, force = true }\n\
+                  # Fuzzers count the edges of these packages alone. Run `cargo clean` in fuzz/ after a change.\n\
+                  VOPR_FUZZED = \"kimberlite-vsr kimberlite-kernel kimberlite-types\"\n";
     let mut files = vec![
         ("vopr/Cargo.toml".into(), manifest),
         ("vopr/Cargo.lock".into(), lock_file::of_vopr()),
@@ -171,6 +173,20 @@ pub(super) fn share_lock(files: &mut Files, fuzz: &str) {
             *text = text.replacen("\ncd ", &format!("\ncp vopr/Cargo.lock {fuzz}\ncd "), 1);
         }
     }
+}
+
+/// Makes ClusterFuzzLite and OSS-Fuzz build the copy that has the corrections. Returns whether there is such a copy.
+pub(super) fn fuzz_on_corrections(files: &mut Files, fuzz: &str) -> bool {
+    let has_copy = fuzz == "vopr/fuzz" && files.iter().any(|(name, _)| name == "vopr/corrected");
+    for (_, script) in files.iter_mut().filter(|(name, _)| has_copy && name == ".clusterfuzzlite/build.sh") {
+        *script = script
+            .replace(
+                "    cargo fuzz build",
+                "    # Without the corrections, most runs would end at a known bug.\n    ./corrected cargo fuzz build",
+            )
+            .replace("${CARGO_TARGET_DIR:-fuzz/target}", "target/corrected/vopr/fuzz/target");
+    }
+    has_copy
 }
 
 fn patches(root: &str) -> String {

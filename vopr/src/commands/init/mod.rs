@@ -57,6 +57,8 @@ struct Done {
     /// What is tested, in a sentence.
     subject: String,
     is_update: bool,
+    /// Whether fuzzers test the copy of Kimberlite that has the corrections.
+    has_corrections: bool,
     written: Vec<String>,
     kept: Vec<String>,
     /// Files to which lines were added.
@@ -120,6 +122,7 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     let mut all = kimberlite_server::with_jobs(scaffold.files(all));
     if kimberlite::is_checkout(root) {
         kimberlite::share_lock(&mut all, scaffold.fuzz);
+        done.has_corrections = kimberlite::fuzz_on_corrections(&mut all, scaffold.fuzz);
         done.is_update = arguments.update;
         if arguments.update {
             done.notes.extend(update::make_room(root, &mut all)?);
@@ -239,6 +242,7 @@ impl Done {
             format!("{command} run --scenario all --iterations 100"),
             format!("{command} fuzz combined --time 60s"),
             match (*wrapped, *fuzz) {
+                _ if self.has_corrections => format!("{FOLDER}/corrected {run}"),
                 (".", _) => run,
                 (FOLDER, "fuzz") => format!("cd {FOLDER} && {run} --fuzz-dir ../fuzz"),
                 (FOLDER, _) if scaffold.program != FOLDER => format!("cd {FOLDER} && {run} --fuzz-dir fuzz"),

@@ -7,9 +7,10 @@ use scenarios::{Scenario, TARGETS};
 use serde::Serialize;
 
 use crate::arguments::{Common, Format};
+use crate::suites::{Suites, own_scenarios};
 use engine::base::error::Error;
 use engine::base::table::Table;
-use engine::base::{format, system_file, terminal};
+use engine::base::{files, format, system_file, terminal};
 use engine::search::targets;
 
 /// The arguments of `vopr scenarios`.
@@ -59,6 +60,36 @@ impl ScenarioRow {
     }
 }
 
+/// A scenario that the project adds to a suite.
+#[derive(Serialize)]
+struct OwnRow {
+    name: String,
+    suite: String,
+    description: String,
+}
+
+fn own_rows() -> Result<Vec<OwnRow>, Error> {
+    let mut rows = Vec::new();
+    for suite in Suites::here()?.all {
+        for name in own_scenarios(&suite) {
+            // The file may be one that a build supplies, and only its suite can judge it.
+            let keys = files::read_toml(&suite.files[name], "a scenario file").ok();
+            let keys = keys.and_then(|text| text.parse::<toml::Table>().ok()).unwrap_or_default();
+            let description = keys.get("description").and_then(|it| it.as_str()).unwrap_or_default().into();
+            rows.push(OwnRow { name: name.clone(), suite: suite.name.clone(), description });
+        }
+    }
+    Ok(rows)
+}
+
+fn own_table(rows: &[OwnRow]) -> String {
+    let mut table = Table::new(["scenario of the project", "suite", "description"]);
+    for row in rows {
+        table.add_row([&row.name, &row.suite, &row.description].map(|cell| format::printable(cell)));
+    }
+    if rows.is_empty() { String::new() } else { format!("{table}\n") }
+}
+
 /// Runs the command.
 pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     if let Some(name) = &arguments.export {
@@ -66,16 +97,17 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
         return Ok(engine::base::exit::CLEAN);
     }
     let filter = arguments.filter.as_ref().map(|filter| filter.to_lowercase());
-    if let Some(name) = &arguments.name {
+    let is_wanted = |name: &str, phase: Option<u8>, description: &str| {
+        arguments.name.as_ref().is_none_or(|wanted| wanted == name)
+            && (arguments.phase.is_none() || arguments.phase == phase)
+            && filter.as_ref().is_none_or(|filter| name.contains(filter) || description.to_lowercase().contains(filter))
+    };
+    let wanted = |scenario: &Scenario| is_wanted(scenario.name, Some(scenario.phase), scenario.description);
+    let mut own = own_rows()?;
+    own.retain(|row| is_wanted(&row.name, None, &row.description));
+    if let Some(name) = arguments.name.as_ref().filter(|_| own.is_empty()) {
         targets::scenario(name)?;
     }
-    let wanted = |scenario: &Scenario| {
-        arguments.name.as_ref().is_none_or(|name| name == scenario.name)
-            && arguments.phase.is_none_or(|phase| phase == scenario.phase)
-            && filter.as_ref().is_none_or(|filter| {
-                scenario.name.contains(filter) || scenario.description.to_lowercase().contains(filter)
-            })
-    };
     // Programs count on the plain list.
     let attacks = Scenario::attacks().filter(|_| arguments.name.is_some() || arguments.phase.is_some());
     let neutral = Scenario::neutral().filter(|_| arguments.name.is_some());
@@ -87,7 +119,7 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
         .collect();
     match common.format {
         Format::Json => terminal::print_json(&serde_json::json!({
-            "version": terminal::JSON_VERSION, "command": "scenarios", "scenarios": entries,
+            "version": terminal::JSON_VERSION, "command": "scenarios", "scenarios": entries, "own": own,
         }))?,
         Format::Compact => {
             let lines = entries.iter().map(|entry| format!("{} {}\n", entry.name, entry.phase));
@@ -106,7 +138,10 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
             terminal::print(&format!("{table}\n{}", targets()))?;
         }
     }
-    if entries.is_empty() {
+    if common.format == Format::Human {
+        terminal::print(&own_table(&own))?;
+    }
+    if entries.is_empty() && own.is_empty() {
         return Err(Error::usage("no scenario matches; leave out --filter and --phase to see all"));
     }
     Ok(engine::base::exit::CLEAN)

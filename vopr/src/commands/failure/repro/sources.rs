@@ -94,6 +94,7 @@ impl Source {
             Source::Raw { target, input } => convert(arguments, target, &input.bytes)?,
             Source::Kmb(path) => read_kmb(path)?,
         };
+        crate::defaults::check_has_code_of(&kmb.case.system)?;
         if let Some(named) = arguments.system.other_than(&kmb.case.system) {
             let (file, own) = (format::path(self.path()), format::printable(&kmb.case.system));
             terminal::tell(&format!("warning: {file} is replayed on its own system, {own}, and not on {named}"));

@@ -17,7 +17,7 @@ use engine::base::format;
 use engine::base::table::Table;
 use engine::base::terminal::{self, BAD, grouped, styled};
 use engine::execute::policy::Policy;
-use engine::search::corpus::{self, Input};
+use engine::search::corpus::{self, Input, Weighed};
 use engine::search::corpus_runs::CorpusRuns;
 use engine::search::ranking::{Ranking, head_file, read_head};
 use engine::stored::by_system::{names_its_system, system_folder};
@@ -113,7 +113,11 @@ pub(super) fn minimize(common: &Common, arguments: &Minimize) -> Result<(), Erro
     let measured = Measured::of(&corpus, &data.path)?;
     let Measured { inputs, runs: CorpusRuns { weighed, known, tally, .. }, unchecked, .. } = &measured;
     let states = tally.slots.count();
-    let chosen = corpus::cover_past_known(weighed, known, arguments.bytes_max.unwrap_or(usize::MAX));
+    let lasting = |it: &Weighed| Weighed { slots: corpus::lasting_slots(corpus.target.system, &it.slots), ..*it };
+    let chosen = match arguments.bytes_max {
+        Some(bytes_max) => corpus::cover_past_known(weighed, known, bytes_max),
+        None => corpus::cover_past_known(&weighed.iter().map(lasting).collect::<Vec<_>>(), known, usize::MAX),
+    };
     if !corpus.target.system.is_described() && corpus.folder.starts_with(data.corpora()) {
         measured.rank(&head_file(&system_folder(&data.path), &corpus.target.name))?;
     }

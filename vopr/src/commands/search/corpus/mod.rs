@@ -95,8 +95,8 @@ pub(crate) struct Minimize {
     /// Write the remaining inputs to this folder [default: remove the others from the corpus, if its system is known]
     #[arg(long, value_name = "DIR")]
     output: Option<PathBuf>,
-    /// The size limit in bytes; inputs that reach the most states for their size are preferred, and named inputs always
-    /// stay
+    /// Fill so many bytes with the inputs that reach the most states, or combinations of them, for their size; named
+    /// inputs always stay
     #[arg(long, value_name = "N")]
     bytes_max: Option<usize>,
 }
