@@ -27,7 +27,8 @@ pub fn command(program: &Path, directory: &Path, arguments: &str) -> Command {
         command.env("CARGO_NET_OFFLINE", "true").env("CARGO_HOME", concat!(env!("CARGO_TARGET_TMPDIR"), "/cargo-home"));
     }
     // Minimizing would take most of the time, and only a test that asks for its failures looks at them.
-    let skips_minimizing = !["--save-failures", "--no-minimize"].iter().any(|it| arguments.contains(it));
+    let skips_minimizing =
+        program != env!("CARGO") && !["--save-failures", "--no-minimize"].iter().any(|it| arguments.contains(it));
     let arguments = match arguments.strip_prefix("run ").filter(|_| skips_minimizing) {
         Some(options) => format!("run --no-minimize {options}"),
         None => arguments.into(),

@@ -193,7 +193,7 @@ fn exported_inputs_are_imported_unchanged() {
 }
 
 #[test]
-fn a_minimized_corpus_reaches_the_same_states() {
+fn a_minimized_corpus_reaches_the_same_states_but_for_their_combinations() {
     let here = directory();
     let run = |arguments: &str| json(&mut vopr(here.path(), &format!("corpus {arguments} --format json")), 0);
     json_either_way(&mut vopr(here.path(), "fuzz clock --runs 300 --seed 3 --format json"));
@@ -202,8 +202,16 @@ fn a_minimized_corpus_reaches_the_same_states() {
     let few = run("minimize clock --output few");
     assert_eq!(few["before"]["inputs"], before["inputs"], "nothing is taken from the corpus itself");
     assert!(few["after"]["inputs"].as_u64() < few["before"]["inputs"].as_u64(), "{few}");
-    assert_eq!(few["after"]["states"], before["states"]);
-    assert_eq!(run("stats clock --corpus few")["states"], before["states"], "what is said is on the disk");
+    let after = run("stats clock --corpus few");
+    assert_eq!(few["after"]["states"], after["states"], "what is said is on the disk");
+    for name in ["message outcomes", "lies told", "how far", "properties", "late messages", "steps"] {
+        let regions = [&before, &after].map(|it| it["regions"].as_array().expect("a list"));
+        let [before, after] = regions.map(|all| all.iter().find(|it| it["name"] == name).expect(name));
+        assert_eq!(before, after);
+    }
+    let all = run("minimize clock --output all --bytes-max 9999999");
+    assert_eq!(all["after"]["states"], before["states"]);
+    assert!(few["after"]["inputs"].as_u64() < all["after"]["inputs"].as_u64(), "{few} {all}");
     assert!(here.path().join("few/clock_drift").exists(), "what has a name stays");
     // Minimizing in place gives the same result.
     let in_place = run("minimize clock");

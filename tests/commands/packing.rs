@@ -61,7 +61,7 @@ fn a_packed_and_unpacked_corpus_reaches_the_same_states() {
         assert_eq!(bytes(&format!("again-{number}.corpus")), bytes("clock.corpus"), "{from}");
     }
     assert_eq!(run("import clock clock.corpus --corpus back")["added"], folder["inputs"]);
-    let few = run("minimize clock --corpus clock.corpus --output few");
+    let few = run("minimize clock --corpus clock.corpus --output few --bytes-max 9999999");
     assert_eq!(few["after"]["states"], folder["states"]);
     refused(here.path(), "corpus minimize clock --corpus clock.corpus", 2, "--output");
 }

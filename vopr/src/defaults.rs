@@ -28,12 +28,16 @@ pub(crate) fn is_system_named() -> bool {
     NAMED.load(Ordering::Relaxed)
 }
 
-/// Fails if this is a system of a project whose code another program has. A replay would pass whatever that code does.
-pub(crate) fn check_has_code_of(system: &str) -> Result<(), Error> {
+/// Fails if another program has the project's code for this system, or for its default one. A replay would pass whatever
+/// that code does.
+pub(crate) fn check_has_code_of(system: Option<&str>) -> Result<(), Error> {
     let Some(lacks) = LACKS_CODE.get() else { return Ok(()) };
-    Suites::here()?
-        .of_system(system)
-        .map_or(Ok(()), |_| Err(Error::usage(format!("{lacks}; run that command instead"))))
+    let suites = Suites::here()?;
+    let names_systems = suites.has_tables || suites.project.system.is_some();
+    if system.is_none_or(|system| names_systems && suites.of_system(system).is_some()) {
+        return Err(Error::usage(format!("{lacks}; run that command instead")));
+    }
+    Ok(())
 }
 
 /// The command with the defaults for this command line. `chosen` is the system of the option or the variable. `is_own`:

@@ -78,7 +78,7 @@ fn no_kind_of_check_passes_a_shop_that_has_stopped_working() {
     for (check, words) in [
         (format!("driver = '{PYTHON} -S {{here}}/orders.py loop'"), stopped),
         (format!("driver = '{PYTHON} -S {{here}}/orders.py steps'"), stopped),
-        ("templates = 'template'".into(), stopped),
+        ("templates = 'template'".into(), "signature: liveness: no "),
         (format!("test = '{PYTHON} -S {{here}}/test_orders.py'\n{EXPECTED}"), "does not do its work"),
         (format!("test = '{PYTHON} -S {{here}}/test_orders.py && sleep 20'\n{EXPECTED}"), "does not do its work"),
     ] {

@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 
 use super::Arguments;
 use crate::commands::failure::{kmb_files, read_kmb};
+use crate::defaults::check_has_code_of;
 use engine::base::error::Error;
 use engine::base::{format, terminal};
 use engine::entry::fuzz_entry;
@@ -25,6 +26,7 @@ pub(super) fn of(arguments: &Arguments) -> Result<Vec<Source>, Error> {
     let mut sources = Vec::new();
     for path in &arguments.files {
         if let Some(target) = arguments.target.clone().or_else(|| target_of(path)) {
+            check_has_code_of(arguments.system.was_named().then_some(&arguments.system.system))?;
             // An unknown name is reported before a missing file.
             Target::find(SystemEntry::find(&arguments.system.system)?, &target, None)?;
             sources.extend(inputs(path)?.into_iter().map(|input| Source::Raw { target: target.clone(), input }));
@@ -94,7 +96,7 @@ impl Source {
             Source::Raw { target, input } => convert(arguments, target, &input.bytes)?,
             Source::Kmb(path) => read_kmb(path)?,
         };
-        crate::defaults::check_has_code_of(&kmb.case.system)?;
+        check_has_code_of(Some(&kmb.case.system))?;
         if let Some(named) = arguments.system.other_than(&kmb.case.system) {
             let (file, own) = (format::path(self.path()), format::printable(&kmb.case.system));
             terminal::tell(&format!("warning: {file} is replayed on its own system, {own}, and not on {named}"));
