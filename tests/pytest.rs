@@ -16,7 +16,7 @@ pub fn command() -> &'static str {
                 Command::new("python3").args(["-m", "pip", "install", "-qU", "pytest", "-t"]).arg(&folder).status();
             assert!(pip.is_ok_and(|it| it.success()), "pip could not install pytest; install it, or python3-pytest");
         }
-        // Python looks for modules in a folder that it runs. `PYTHONPATH` would displace vopr's plugin.
+        // Python looks for modules in a folder that it runs.
         std::fs::create_dir_all(&folder).expect("a folder");
         std::fs::write(folder.join("__main__.py"), "import pytest\nraise SystemExit(pytest.console_main())\n")
             .expect("a file");

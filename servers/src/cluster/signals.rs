@@ -6,17 +6,16 @@ use sim::Time;
 use sim::base::time::SECOND;
 
 use super::file::{Cluster, Place};
-use crate::kernel::{NOTES_FILE, STEP_FILE, TEMPORARY, cue_in};
+use crate::kernel::{NOTES_FILE, PYTHON, STEP_FILE, TEMPORARY, cue_in};
 use crate::model::files::{Attributes, Files};
 use crate::root::names_of;
 
 /// Programs without an Antithesis SDK append their events to this file.
 pub(super) const SHARED_OUTPUT: &str = "/vopr/tmp/sdk.jsonl";
-const PYTHON: &str = "/vopr/python";
 const STOP_FAULTS: &str = "/vopr/stop-faults";
 const CALM_SECONDS_MAX: u64 = 600;
 
-/// pytest finds the plugin by its entry point. `PYTEST_PLUGINS` would break a command that sets its own `PYTHONPATH`.
+/// pytest finds the plugin by its entry point. `PYTEST_PLUGINS` would break a command that runs `python -I`.
 const PLUGIN: [(&str, &str); 3] = [
     ("vopr_pytest.py", include_str!("vopr_pytest.py")),
     ("vopr_pytest-1.dist-info/METADATA", "Metadata-Version: 2.1\nName: vopr-pytest\nVersion: 1\n"),

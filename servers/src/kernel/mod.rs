@@ -49,7 +49,7 @@ pub(crate) use faults::exact::{Exact, Hit};
 pub(crate) use faults::sites::cue_in;
 use faults::{breakpoints, edges, entries, exact, holding, preemption, sites};
 pub use fs::paths::prepare;
-pub(crate) use fs::paths::{DATA, TEMPORARY};
+pub(crate) use fs::paths::{DATA, PYTHON, TEMPORARY};
 use fs::{aio, locks, metadata};
 pub(crate) use halt::Halt;
 use mem::{mapping, segments};

@@ -228,7 +228,7 @@ fn an_eventual_level_has_the_time_of_a_recovery_to_converge() {
 fn each_run_has_its_own_random_numbers() {
     let lab = Lab::with(&[]);
     let cluster = format!(
-        "nodes = 1\nnode = 'PYTHON {{here}}/store.py {{address}}'\ntest = '{} -s {{here}}/test_dice.py'",
+        "nodes = 1\nnode = 'PYTHON {{here}}/store.py {{address}}'\ntest = 'PYTHONPATH={{here}} {} -s {{here}}/test_dice.py'",
         crate::pytest::command()
     );
     lab.edit("test_dice.py", "assert operation != \"read\"", "assert operation");
@@ -249,7 +249,7 @@ fn the_fixture_of_a_test_is_known_without_the_plugin() {
     except OSError: pytest.fail('the store is away')
 @pytest.mark.parametrize('key', range(20))\ndef test_nothing(store, key): pass";
     lab.write("test_store.py", test);
-    let test = format!("PYTHONPATH={{here}} {} {{here}}/test_store.py", crate::pytest::command());
+    let test = format!("PYTHONPATH={{here}} {} -p no:vopr {{here}}/test_store.py", crate::pytest::command());
     let cluster = format!("nodes = 1\nnode = './store'\nwarm_up = '100ms'\ntest = '{test}'");
     lab.runs(&cluster, "--scenario kill -n 2", 0, "a fixture failed with an expected error");
 }

@@ -17,6 +17,8 @@ use crate::root::LINKS_MAX;
 /// The working directory of a new process, and its directory for temporary files.
 pub(crate) const DATA: &str = "/vopr/data";
 pub(crate) const TEMPORARY: &str = "/vopr/tmp";
+/// The folder of the plugin for pytest.
+pub(crate) const PYTHON: &str = "/vopr/python";
 /// The most bytes of a name.
 const NAME_MAX: usize = 255;
 

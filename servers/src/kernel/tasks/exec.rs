@@ -9,7 +9,7 @@ use sim::base::random::prf;
 
 use crate::functions::Executable;
 use crate::kernel::faults::breakpoints::Breakpoints;
-use crate::kernel::fs::paths::{Place, join};
+use crate::kernel::fs::paths::{PYTHON, Place, join};
 use crate::kernel::mem::mapping::WHOLE;
 use crate::kernel::operands::Address;
 use crate::kernel::races::native::{Placement, Points};
@@ -28,13 +28,23 @@ pub(in crate::kernel) struct Execution {
     pub environment: Vec<Vec<u8>>,
 }
 
+/// A test that sets its own `PYTHONPATH` must not lose vopr's plugin for pytest.
+fn keep_plugin(inherited: &[u8], environment: &mut [Vec<u8>]) {
+    let has_it = |text: &[u8]| memchr::memmem::find(text, PYTHON.as_bytes()).is_some();
+    let own = environment.iter_mut().find(|variable| variable.starts_with(b"PYTHONPATH="));
+    if let Some(own) = own.filter(|own| has_it(inherited) && !has_it(own)) {
+        own.extend(b":".iter().chain(PYTHON.as_bytes()));
+    }
+}
+
 impl Machine {
     pub(in crate::kernel) fn execve(&mut self, path: Address, arguments: Address, environment: Address) -> Answer {
         let mut room = WORDS_MAX;
-        let (mut arguments, environment) = (self.texts(arguments, &mut room)?, self.texts(environment, &mut room)?);
+        let (mut arguments, mut environment) = (self.texts(arguments, &mut room)?, self.texts(environment, &mut room)?);
         if arguments.is_empty() {
             arguments.push(Vec::new());
         }
+        keep_plugin(&self.task().environment, &mut environment);
         self.execute(Execution { path: self.memory().text(path)?, arguments, environment })?;
         Err(Stop::Resume)
     }
