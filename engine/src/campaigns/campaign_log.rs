@@ -159,7 +159,7 @@ pub struct Progress {
     #[serde(default)]
     pub deaths: u64,
     /// How often each invariant was checked.
-    #[serde(deserialize_with = "crate::migrate::logs::of_invariants")]
+    #[serde(deserialize_with = "crate::migrate::data::of_invariants")]
     pub checks: Counts,
     /// How many runs reached each property of the system; older logs do not say.
     #[serde(default, skip_serializing_if = "Counts::is_empty")]

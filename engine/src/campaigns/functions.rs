@@ -89,7 +89,7 @@ pub(crate) fn begin(directory: &Path, programs: &str) -> io::Result<()> {
     let stored = Stored::read(&file).cluster;
     if stored.as_deref() == Some(programs) {
         return Ok(());
-    } else if !super::pairs::is_former_digest(stored.as_deref(), programs) {
+    } else if !crate::migrate::data::is_former_digest(stored.as_deref(), programs) {
         file.set_len(0)?;
     }
     append(&file, &Line::Begun { version: 1, programs: programs.into() })

@@ -15,6 +15,7 @@ use sim::plan::label::Label;
 use crate::base::files::{append_to, open_regular};
 use crate::campaigns::data_dir::Data;
 use crate::cases::limits::check_name;
+use crate::migrate::data::is_former_digest;
 use crate::stored::by_system::system_folder;
 
 /// Further tries of a pair are not written, so that the file stops growing.
@@ -86,11 +87,6 @@ pub struct Extent {
 
 fn path_of(directory: &Path, target: &str) -> PathBuf {
     system_folder(directory).join(format!("pairs-{target}.jsonl"))
-}
-
-/// Whether an earlier release has stored this for the same cluster. It knew only the first part of the digest.
-pub(super) fn is_former_digest(stored: Option<&str>, digest: &str) -> bool {
-    stored == digest.split('-').next()
 }
 
 impl Ledger {

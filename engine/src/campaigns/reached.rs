@@ -27,7 +27,7 @@ pub struct Reached {
     /// Those that two runs reached.
     pub twice: usize,
     /// The slots of each region of the map.
-    #[serde(deserialize_with = "crate::migrate::logs::of_regions")]
+    #[serde(deserialize_with = "crate::migrate::data::of_regions")]
     pub regions: Counts,
     /// The highest value of each waypoint; above 15, the lowest one of the same step. Older logs do not say.
     #[serde(default)]

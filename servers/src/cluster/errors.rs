@@ -11,6 +11,7 @@ use sim::{Invariant, Time};
 use super::ending::rule_of;
 use super::failures::{Failure, is_assertion};
 use super::invariants::{ExpectedErrors, words_of_exit};
+use super::migrate;
 use super::node::{Ended, Exit};
 use super::replica::{Servers, World};
 use crate::kernel::Ending;
@@ -143,9 +144,9 @@ impl Servers {
         (rule, hint, seen)
     }
 
-    /// The rule without the values that were compared, unless the case names it with them, as earlier releases did.
+    /// The rule without the values that were compared.
     fn rule_of_failure(&self, invariant: &str, whole: &str) -> &'static str {
-        let is_named = self.site.run().filter.entries.iter().any(|it| it.name == format!("{invariant}: {whole}"));
+        let is_named = migrate::has_operands(&self.site.run().filter, invariant, whole);
         Name::new(&if is_named { whole.into() } else { without_operands(whole) }).as_str()
     }
 

@@ -6,8 +6,8 @@
 use std::collections::BTreeMap;
 
 use sim::base::name::Name;
-use sim::invariants::process::{no_panic, property};
-use sim::invariants::{diagnosis, ignored, liveness};
+use sim::invariants::process::property;
+use sim::invariants::{diagnosis, liveness};
 use sim::{
     Config, Context, CustomKind, Env, Invariant, Observation, ReplicaId, ReplicaSet, System, Time, Violation, kinds,
 };
@@ -16,6 +16,7 @@ use super::deployment::Site;
 use super::ending::rule_of;
 use super::file::Cluster;
 use super::file::observations::{COMMITS, LEADS};
+use super::migrate;
 use super::node::{Ended, Exit};
 use super::recovery::{final_check, test};
 use crate::kernel::Ending;
@@ -67,8 +68,8 @@ pub(super) fn words_of_exit(
     let error = ended.printed.error(now);
     let how = error.map_or_else(|| ended.how.to_string(), |error| format!("{}: {error}", ended.how));
     let [words, seen] = subjects.map(|subject| format!("{subject} ended with {how}"));
-    let rule =
-        if is_listed(env, invariant, &words) { no_panic::kept(no_panic::message(&words)) } else { rule_of(&words) };
+    let former = env.deployment::<Site>().and_then(|site| migrate::ending(&site.run().filter, invariant, &words));
+    let rule = former.unwrap_or_else(|| rule_of(&words));
     // A process does not announce a signal such as `SIGSEGV`, so an error before that is chance.
     let is_deliberate = matches!(ended.how, Exit::Own(Ending::Exited(_) | Ending::Signaled(libc::SIGABRT)));
     match (ended.printed.logged_error(now).filter(|_| is_deliberate), ended.printed.last_line()) {
@@ -80,16 +81,6 @@ pub(super) fn words_of_exit(
         (None, Some(line)) if error.is_none() => (rule, format!("{seen}; its last line was `{line}`")),
         _ => (rule, seen),
     }
-}
-
-/// Whether the case names this ending with the letters of its ids, as earlier releases did.
-fn is_listed(env: &Env<'_, impl System>, invariant: &str, words: &str) -> bool {
-    let former = no_panic::message(words);
-    let names = |entry: &str| {
-        let covers = |rule| ignored::covers(entry, invariant, rule);
-        covers(&former) && !covers(rule_of(words))
-    };
-    env.deployment::<Site>().is_some_and(|site| site.run().filter.entries.iter().any(|entry| names(&entry.name)))
 }
 
 pub(super) fn report_spin(env: &mut Env<'_, impl System>, seen: String) {

@@ -45,6 +45,7 @@ mod lasting;
 mod leader;
 mod maelstrom;
 mod memory_reports;
+mod migrate;
 mod node;
 mod operating;
 mod operator;

@@ -16,6 +16,7 @@ pub mod guarantees;
 #[cfg(test)]
 mod harness;
 pub mod ignored;
+mod migrate;
 pub mod needs;
 pub mod number_classes;
 pub mod own;

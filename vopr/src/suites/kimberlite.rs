@@ -5,7 +5,6 @@ use std::path::Path;
 use super::supplied;
 use engine::base::error::Error;
 use engine::base::files::Existing;
-use engine::base::project::Project;
 use engine::base::suite::Suite;
 use engine::base::{files, system_file};
 
@@ -13,7 +12,7 @@ pub(crate) const SYSTEM: &str = "kimberlite";
 /// It runs behind the replica, and so meets the same known causes.
 pub(super) const KERNEL: &str = "kimberlite+kernel";
 pub(crate) const CLUSTER: &str = "vopr/server/gate.toml";
-const THREE_NODES: &str = "vopr/server/cluster.toml";
+pub(super) const THREE_NODES: &str = "vopr/server/cluster.toml";
 /// The tables that `vopr init` writes, with the paths of a checkout that has the server's test itself.
 pub(crate) const TABLES: &str = include_str!("../../templates/kimberlite/suites.toml");
 pub(crate) const WITHOUT_SERVER: &str =
@@ -46,28 +45,6 @@ pub(super) fn prepare_server(suite: &Suite, root: &Path) -> Result<(), Error> {
     }
     let written = files::is_new(files::write(&lock, Existing::Keep, server_lock().as_bytes()));
     written.map(drop).map_err(|error| Error::io("write", &lock, &error, "make room for it"))
-}
-
-/// Earlier releases wrote the files of four suites, but no tables.
-pub(super) fn of_earlier_checkout(project: &Project) -> Result<Vec<Suite>, Error> {
-    if project.system.as_deref() != Some(SYSTEM) || !project.file.with_file_name(CLUSTER).is_file() {
-        return Ok(Vec::new());
-    }
-    let mut all = Project::parse(TABLES, &project.file)?.suites;
-    all.retain(|suite| !Path::new(&suite.system).ends_with(THREE_NODES));
-    for lists in all.iter_mut().filter_map(|suite| suite.known.as_mut()) {
-        lists.retain(|file| file.is_file());
-    }
-    // Their test of the server does not forge records.
-    let silent = "corruption_silent_disk_failure";
-    for Suite { name, scenarios, files, .. } in &mut all {
-        files.remove(silent);
-        if let Some(scenarios) = scenarios {
-            scenarios.retain(|it| it != silent);
-            scenarios.extend((name == "modules").then(|| silent.into()));
-        }
-    }
-    Ok(all)
 }
 
 /// Whether this process tests the server of a checkout, or the published one.

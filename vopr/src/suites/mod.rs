@@ -2,6 +2,7 @@
 
 pub(crate) mod build;
 pub(crate) mod kimberlite;
+mod migrate;
 mod renames;
 pub(crate) mod rows;
 pub(crate) mod server_files;
@@ -35,7 +36,7 @@ impl Suites {
     fn of(project: Project) -> Result<Suites, Error> {
         let mut all = project.suites.clone();
         if all.is_empty() {
-            all = kimberlite::of_earlier_checkout(&project)?;
+            all = migrate::of_earlier_checkout(&project)?;
         }
         all.iter_mut().try_for_each(list_own_scenarios)?;
         for suite in &all {

@@ -11,6 +11,7 @@ use std::sync::Mutex;
 use crate::base::ids::ReplicaId;
 use crate::base::time::Time;
 use crate::invariants::diagnosis;
+use crate::invariants::migrate::was_named;
 use crate::invariants::support::{Invariant, Violation, kinds, set};
 use crate::protocol::observation::MessageKind;
 
@@ -117,19 +118,6 @@ fn stable_panic(rule: &str) -> String {
 pub fn is_same(one: &str, other: &str) -> bool {
     let other = if diagnosis::split(one).1.is_none() { diagnosis::split(other).0 } else { other };
     one == ANY || other == ANY || stable(one) == stable(other) || was_named(one, other) || was_named(other, one)
-}
-
-/// Whether `former` is the name that earlier releases gave to the ending `rule` of a server. That name has a place in the source of
-/// vopr, and the last line of the server instead of its error.
-fn was_named(former: &str, rule: &str) -> bool {
-    const ENDED: &str = "a node ended with ";
-    let former = former.split_once("/system/replica.rs:").and_then(|(_, rest)| rest.split_once(ENDED));
-    let (Some((_, former)), Some(ending)) = (former, rule.strip_prefix(ENDED)) else { return false };
-    let [(former_how, line), (how, error)] = [former, ending].map(|words| words.split_once(':').unwrap_or((words, "")));
-    // The end of a stack trace stood for every error before it. A tab has become `?`.
-    let is_trace = [" ?", "  ", " Node.js v"].iter().any(|start| line.starts_with(start));
-    let (line, error) = (line.trim(), error.split_once(".rs:").map_or(error, |(_, message)| message).trim());
-    former_how == how && (is_trace || line.contains(error) || !line.is_empty() && error.starts_with(line))
 }
 
 #[cfg(test)]

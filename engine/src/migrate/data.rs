@@ -1,10 +1,15 @@
-//! The counts in the log of a campaign. Early logs have them as lists without names.
+//! The files of a data directory. Early logs have their counts as lists without names, and early tables a shorter digest.
 
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Deserializer};
 
 type Counts = BTreeMap<String, u64>;
+
+/// Whether an earlier release has stored this for the same cluster. It knew only the first part of the digest.
+pub(crate) fn is_former_digest(stored: Option<&str>, digest: &str) -> bool {
+    stored == digest.split('-').next()
+}
 
 /// The invariants in the order of the lists that 0.1 wrote. This list never changes, since old files
 /// depend on it.
