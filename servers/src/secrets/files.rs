@@ -2,7 +2,7 @@
 
 use super::contains;
 use super::looks;
-use super::scan::Syntax;
+use super::syntax::Syntax;
 
 /// So many bytes at the start of a file are searched.
 pub(crate) const EXAMINED_MAX: usize = 1 << 18;
@@ -56,12 +56,14 @@ impl FileKind {
         let is_code = is_shell || interpreter.is_some() || CODE.contains(&extension(name));
         // A project's files may all belong to a group. Elsewhere, that is how keys are kept.
         let readers = if path.starts_with("/vopr-host/") { 0o044 } else { 0o004 };
-        let stem = name.split('.').next().unwrap_or(name).trim_end_matches('s');
-        let is_named_so = looks::naming(stem) == Some(looks::Naming::Certain) || stem.ends_with("token");
+        let stem = name.split('.').next().unwrap_or(name);
+        let is_named_so = looks::naming(stem.trim_end_matches('s')) == Some(looks::Naming::Certain)
+            || ["token", "tokens", "userlist", "jaas"].iter().any(|ending| stem.ends_with(ending));
+        let is_key = KEYS.contains(&extension(name)) || is_key_in_der(start);
 
         let withheld = if name.starts_with('.') || folder.contains("/.") && !is_code {
             Some(HIDDEN)
-        } else if KEYS.contains(&extension(name)) || !is_code && contains(start, "PRIVATE KEY-----") {
+        } else if is_key || !is_code && contains(start, "PRIVATE KEY-----") {
             Some(KEY)
         } else if !is_code && (is_named_so || extension(name) == "env" || folder.ends_with("/secrets")) {
             Some(CREDENTIALS)
@@ -71,7 +73,7 @@ impl FileKind {
             None
         };
         let syntax = match withheld {
-            _ if start.contains(&0) || KEYS.contains(&extension(name)) && str::from_utf8(start).is_err() => None,
+            _ if start.contains(&0) || is_key && str::from_utf8(start).is_err() => None,
             _ if is_shell => Some(Syntax::Shell),
             _ if is_code => Some(Syntax::Code),
             Some(_) => Some(Syntax::Private),
@@ -86,7 +88,7 @@ impl FileKind {
             return Some(HIDDEN);
         }
         let is_pem = content.starts_with(b"-----") && contains(content, "PRIVATE KEY-----");
-        (is_pem || KEYS.contains(&extension(name))).then_some(KEY)
+        (is_pem || is_key_in_der(content) || KEYS.contains(&extension(name))).then_some(KEY)
     }
 
     /// This kind, for a file that may have nothing to do with the cluster. Only what it calls a credential counts.
@@ -94,6 +96,16 @@ impl FileKind {
         let syntax = self.syntax.map(|syntax| if syntax == Syntax::Private { Syntax::Settings } else { syntax });
         FileKind { withheld: None, syntax }
     }
+}
+
+/// A private key in DER is one sequence that begins with its version. A certificate begins with another sequence.
+fn is_key_in_der(content: &[u8]) -> bool {
+    let (length, body) = match content {
+        [0x30, 0x82, high, low, body @ ..] => (u16::from_be_bytes([*high, *low]), body),
+        [0x30, 0x81, length, body @ ..] | [0x30, length, body @ ..] => (u16::from(*length), body),
+        _ => return false,
+    };
+    usize::from(length) == body.len() && matches!(body, [2, 1, 0..=3, 0x02 | 0x04 | 0x30, ..])
 }
 
 fn extension(name: &str) -> &str {

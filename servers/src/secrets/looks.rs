@@ -100,6 +100,7 @@ const TOKEN_PREFIXES: [&str; 16] = [
     "xoxp-",
 ];
 const TOKEN_LENGTH_MIN: usize = 20;
+const GENERATED_LENGTHS: std::ops::RangeInclusive<usize> = 12..=128;
 
 /// How surely a name says that its value is a credential.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -160,11 +161,17 @@ pub(super) fn is_literal(value: &str) -> bool {
     });
     let is_enclosed = |[open, close]: [char; 2]| value.starts_with(open) && value.ends_with(close);
     let is_placeholder = [['{', '}'], ['<', '>'], ['`', '`']].into_iter().any(is_enclosed)
-        || ["%s", "%v", "?", "|", ">"].contains(&value)
+        || ["%s", "%v", "?"].contains(&value)
+        || begins_block(value)
         || value.starts_with("%(");
     let is_masked = value.bytes().all(|byte| byte == b'*');
     let is_public = PUBLIC_VALUES.iter().any(|public| public.eq_ignore_ascii_case(value));
     !(is_variable || is_placeholder || is_masked || is_public || is_place(value))
+}
+
+/// Whether this is YAML's mark of a value that stands on the next lines.
+pub(super) fn begins_block(value: &str) -> bool {
+    ["|", ">"].contains(&value.trim_end_matches(['-', '+']))
 }
 
 /// A path, or a URL. The password in a URL is found by itself.
@@ -199,6 +206,32 @@ pub(super) fn is_random(value: &str) -> bool {
     let is_mixed =
         |part: &str| part.bytes().any(|it| it.is_ascii_digit()) && part.bytes().any(|it| it.is_ascii_alphabetic());
     is_token && !value.starts_with(['/', '-']) && parts(value).any(|part| part.len() >= 16 && is_mixed(part))
+}
+
+/// Whether a word changes between capitals, small letters and digits more often than any name does. Hexadecimal ids
+/// have only one case.
+pub(super) fn is_generated(word: &str) -> bool {
+    let classes = [u8::is_ascii_uppercase, u8::is_ascii_lowercase, u8::is_ascii_digit];
+    let class = |byte: &u8| classes.iter().position(|is_of| is_of(byte));
+    let has_all = || classes.iter().all(|is_of| word.as_bytes().iter().any(is_of));
+    let runs = || word.as_bytes().chunk_by(|a, b| class(a) == class(b));
+    // A name is made of words and abbreviations, which have a capital and at least two small letters.
+    let in_words = || {
+        let pairs = runs().zip(runs().skip(1));
+        let words = pairs.filter(|(one, next)| one.len() == 1 && one[0].is_ascii_uppercase() && next.len() > 1);
+        words.filter(|(_, next)| next[0].is_ascii_lowercase()).map(|(_, next)| 1 + next.len()).sum::<usize>()
+    };
+    GENERATED_LENGTHS.contains(&word.len())
+        && has_all()
+        && 2 * runs().count() > word.len()
+        && 5 * in_words() < 2 * word.len()
+}
+
+/// Whether a line says that its random word is an id, a checksum, a public key or a format of binary data.
+pub(super) fn names_digest(line: &str) -> bool {
+    let names =
+        ["checksum", "digest", "hash", "id", "integrity", "public", "struct", "sha256", "sha512", "ssh", "uuid"];
+    parts(line).filter(|part| !is_generated(part)).flat_map(words).any(|word| names.contains(&&*word))
 }
 
 pub(super) fn is_token_of_service(word: &str) -> bool {

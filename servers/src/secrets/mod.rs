@@ -5,9 +5,12 @@
 //!
 //! Not found: a credential that is only compiled into a program, and one that a process has encrypted or hashed.
 
+mod apart;
+mod escapes;
 mod files;
 mod looks;
 mod scan;
+mod syntax;
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
@@ -17,11 +20,13 @@ use std::sync::{PoisonError, RwLock};
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD_NO_PAD;
 use memchr::memmem::{self, Finder};
-use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode, percent_encode};
+use percent_encoding::percent_decode;
 use scenarios::described::{MASK, Omission};
 
+use escapes::Escapable;
 pub(crate) use files::{CREDENTIALS, EXAMINED_MAX, FileKind};
-use scan::{Found, Syntax};
+use scan::Found;
+use syntax::Syntax;
 
 /// Fills the place of a value in a copy of a file. It means nothing in any syntax, and the file keeps its size.
 const FILLER: u8 = b'X';
@@ -29,8 +34,6 @@ const FILLER: u8 = b'X';
 const DISTINCT_LENGTH: usize = 8;
 /// From this length on, the start or the end of a value is masked where a stream is cut.
 const PIECE_LENGTH: usize = 4;
-/// What a part of a URL has to escape.
-const RESERVED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~');
 
 /// When a file is examined.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -51,6 +54,7 @@ struct Secret {
     /// The variable, the option or the file that has it.
     name: String,
     finder: Finder<'static>,
+    escapable: Option<Escapable>,
 }
 
 impl Secrets {
@@ -59,7 +63,9 @@ impl Secrets {
         if looks::is_credential(name, value) || looks::is_random(value) {
             self.add(name, value.as_bytes());
         }
-        for found in scan::credentials(value, Syntax::Shell) {
+        let mut all = scan::credentials(value, Syntax::Shell);
+        all.extend(scan::generated(value, Syntax::Shell));
+        for found in all {
             self.add(name, value[found.range].as_bytes());
         }
     }
@@ -97,6 +103,7 @@ impl Secrets {
         let Some(syntax) = kind.syntax else { return };
         let text = String::from_utf8_lossy(content);
         let mut all = scan::credentials(&text, syntax);
+        all.extend(scan::generated(&text, syntax));
         if syntax == Syntax::Private {
             all.extend(scan::bare_values(&text, name));
         }
@@ -110,14 +117,11 @@ impl Secrets {
     /// Adds a value in the forms in which programs print it.
     fn add(&self, name: &str, value: &[u8]) {
         let text = String::from_utf8_lossy(value);
-        let quoted = serde_json::Value::from(&*text).to_string();
         self.add_as_is(name, value);
-        self.add_as_is(name, &quoted.as_bytes()[1..quoted.len() - 1]);
         // A URL has its password escaped.
         let decoded = Cow::from(percent_decode(value));
         self.add_as_is(name, &decoded);
-        self.add_as_is(name, percent_encode(&decoded, RESERVED).to_string().as_bytes());
-        // Other ways to escape it leave its letters and digits as they are.
+        // A program may print only a part of it.
         looks::parts(&text).filter(|part| looks::is_opaque(part)).for_each(|it| self.add_as_is(name, it.as_bytes()));
         let lines =
             text.lines().map(str::trim).filter(|line| line.len() >= DISTINCT_LENGTH && !line.starts_with("-----"));
@@ -133,7 +137,11 @@ impl Secrets {
 
     fn add_as_is(&self, name: &str, value: &[u8]) {
         if !value.is_empty() {
-            let new = || Secret { name: name.into(), finder: Finder::new(value).into_owned() };
+            let new = || Secret {
+                name: name.into(),
+                finder: Finder::new(value).into_owned(),
+                escapable: Escapable::of(value),
+            };
             self.0.write().unwrap_or_else(PoisonError::into_inner).entry(value.into()).or_insert_with(new);
         }
     }
@@ -144,8 +152,8 @@ impl Secrets {
             |place: Option<usize>| place.and_then(|it| bytes.get(it)).is_some_and(u8::is_ascii_alphanumeric);
         let known = self.0.read().unwrap_or_else(PoisonError::into_inner);
         for (value, secret) in known.iter().filter(|(value, _)| looks::stands_out(value)) {
-            for start in secret.finder.find_iter(bytes) {
-                let end = start + value.len();
+            let exact = secret.finder.find_iter(bytes).map(|start| start..start + value.len());
+            for Range { start, end } in exact.chain(secret.escapable.iter().flat_map(|it| it.find(bytes))) {
                 let is_whole = !is_in_word(start.checked_sub(1)) && !is_in_word(Some(end));
                 if (is_whole || value.len() >= DISTINCT_LENGTH) && !is_keyword(bytes, start..end) {
                     found(start..end, &secret.name);

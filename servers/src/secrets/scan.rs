@@ -5,7 +5,9 @@ use std::sync::LazyLock;
 
 use memchr::memmem::Finder;
 
+use super::apart;
 use super::looks::{self, Naming};
+use super::syntax::{QUOTES, Syntax, open_quote, quoted, word};
 
 /// Options that take a password only in these programs, and SQL's words for one.
 const SHORT_OPTIONS: [(&[&str], &str); 6] = [
@@ -20,20 +22,8 @@ const SHORT_OPTIONS: [(&[&str], &str); 6] = [
 const WITH_USER: [&str; 2] = ["curl", "etcdctl"];
 /// A private file with more lines has data, and not a list of credentials.
 const BARE_LINES_MAX: usize = 200;
-const QUOTES: [char; 2] = ['"', '\''];
-
-/// How a text gives values to names.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Syntax {
-    /// Source code, in which only a quoted value is a literal.
-    Code,
-    /// Commands, in which a space ends a value.
-    Shell,
-    /// Settings, in which a value may reach to the end of its line.
-    Settings,
-    /// The same in a file that is there to hold credentials.
-    Private,
-}
+/// A text with more generated words has data, too.
+const GENERATED_MAX: usize = 20;
 
 /// A credential in a text.
 pub(super) struct Found<'a> {
@@ -58,7 +48,11 @@ pub(super) fn credentials(text: &str, syntax: Syntax) -> Vec<Found<'_>> {
         for name in line.split(|symbol: char| !symbol.is_ascii_alphanumeric() && !"_-.".contains(symbol)) {
             if looks::is_token_of_service(name) {
                 add("a token", name);
-            } else if let Some(value) = value_of(name, line, syntax) {
+                continue;
+            }
+            let rest = &text[range_in(text.as_bytes(), name.as_bytes()).end..];
+            let apart = apart::values(name, apart::indent_of(line), rest);
+            for value in apart.unwrap_or_else(|| Vec::from_iter(value_of(name, line, syntax))) {
                 add(name, value);
             }
         }
@@ -74,9 +68,41 @@ pub(super) fn credentials(text: &str, syntax: Syntax) -> Vec<Found<'_>> {
     all
 }
 
+/// The words that look like generated passwords, whatever stands before them. So no format has to be known.
+pub(super) fn generated(text: &str, syntax: Syntax) -> Vec<Found<'_>> {
+    let mut all = Vec::new();
+    for line in outside_of_pem(text) {
+        let mut words = looks::parts(line).filter(|word| looks::is_generated(word)).peekable();
+        if words.peek().is_none() || looks::names_digest(line) {
+            continue;
+        }
+        for word in words {
+            let before = &line[..range_in(line.as_bytes(), word.as_bytes()).start];
+            if syntax != Syntax::Code || open_quote(before).is_some() {
+                all.push(Found { name: "a random word", range: range_in(text.as_bytes(), word.as_bytes()) });
+            }
+            if all.len() > GENERATED_MAX {
+                return Vec::new();
+            }
+        }
+    }
+    all
+}
+
+/// The lines of a text without its certificates, which are public, and its keys, which [`credentials`] finds.
+fn outside_of_pem(text: &str) -> impl Iterator<Item = &str> {
+    let mut is_inside = false;
+    text.lines().filter(move |line| {
+        let is_outside = !is_inside && !line.contains("-----BEGIN");
+        is_inside = !is_outside && !line.contains("-----END");
+        is_outside
+    })
+}
+
 /// The values in a private file of this name that no name gives away, such as the last field of `.pgpass`.
 pub(super) fn bare_values<'a>(text: &'a str, file: &'a str) -> Vec<Found<'a>> {
-    let lines: Vec<_> = text.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with('#')).collect();
+    let lines: Vec<_> =
+        outside_of_pem(text).map(str::trim).filter(|line| !line.is_empty() && !line.starts_with('#')).collect();
     let mut all = Vec::new();
     for line in if lines.len() > BARE_LINES_MAX { &[][..] } else { &lines } {
         let is_separator = |symbol: char| symbol.is_whitespace() || "=:,;\"'{}[]".contains(symbol);
@@ -85,7 +111,7 @@ pub(super) fn bare_values<'a>(text: &'a str, file: &'a str) -> Vec<Found<'a>> {
         let name = fields.next_back().filter(|_| line.contains('=')).unwrap_or(file);
         let is_alone = lines.len() == 1 && value == line.trim_end_matches('=');
         let naming = if is_alone || file.ends_with("pgpass") { Naming::Certain } else { Naming::Doubtful };
-        if looks::fits(naming, value) && !line.contains("://") && !line.starts_with("-----") {
+        if looks::fits(naming, value) && !line.contains("://") {
             all.push(Found { name, range: range_in(text.as_bytes(), value.as_bytes()) });
         }
     }
@@ -111,7 +137,8 @@ fn value_of<'a>(name: &'a str, line: &'a str, syntax: Syntax) -> Option<&'a str>
     let rest = after.trim_start();
     let begins_line = before.trim().is_empty() && matches!(syntax, Syntax::Settings | Syntax::Private);
     // A string of source code may hold a command.
-    let is_in_string = before.matches(QUOTES).count() % 2 == 1 && !is_quoted;
+    let is_in_string = open_quote(before).is_some() && !is_quoted;
+    let ends_string = |assigned: &str| is_in_string && assigned.trim_start().chars().next() == open_quote(before);
 
     let value = if ["==", "::", "://", ":?", ":+"].iter().any(|operator| rest.starts_with(operator)) {
         return None;
@@ -119,6 +146,7 @@ fn value_of<'a>(name: &'a str, line: &'a str, syntax: Syntax) -> Option<&'a str>
         word(default.split('}').next()?)
     } else if let Some(assigned) = [":=", "=>", "=", ":"].iter().find_map(|operator| rest.strip_prefix(operator)) {
         match syntax {
+            Syntax::Code if ends_string(assigned) => return None,
             _ if assigned.trim_start().starts_with(['"', '\'', '\\']) => word(assigned.trim_start()),
             _ if begins_line => assigned.split(" #").next()?.trim(),
             Syntax::Code if is_in_string && after.starts_with('=') => word(assigned),
@@ -144,20 +172,6 @@ fn value_of<'a>(name: &'a str, line: &'a str, syntax: Syntax) -> Option<&'a str>
     (looks::fits(naming, value) && !value.starts_with("--")).then_some(value)
 }
 
-/// The content of the string with which a text begins. Its quotes may be escaped, since it is within another string.
-fn quoted(text: &str) -> Option<&str> {
-    let quote = ["\"", "'", "\\\""].into_iter().find(|quote| text.starts_with(quote))?;
-    let content = &text[quote.len()..];
-    let is_end = |(place, _): &(usize, &str)| !content[..*place].ends_with('\\');
-    content.match_indices(quote).find(is_end).map(|(end, _)| &content[..end])
-}
-
-/// That, or else the first word of the text.
-fn word(text: &str) -> &str {
-    let ends_word = |symbol: char| symbol.is_whitespace() || "\"'\\;&|,".contains(symbol);
-    quoted(text).unwrap_or_else(|| text.split(ends_word).next().unwrap_or(text))
-}
-
 /// An option whose meaning depends on the program, with its password.
 fn of_short_option(line: &str) -> Option<(&'static str, &str)> {
     let after = |programs: &[&str], option: &str| {
@@ -170,7 +184,9 @@ fn of_short_option(line: &str) -> Option<(&'static str, &str)> {
     });
     let others =
         SHORT_OPTIONS.into_iter().filter_map(|(programs, option)| Some((option.trim(), after(programs, option)?)));
-    of_user.chain(others).find(|(_, value)| looks::is_literal(value))
+    // An entry of Redis's ACL. Elsewhere, `>` leads to a file.
+    let of_acl = after(&["user ", "USER "], " >").filter(|_| line.contains(" on ")).map(|value| ("an ACL", value));
+    of_user.chain(others).chain(of_acl).find(|(_, value)| looks::is_literal(value))
 }
 
 /// Each line of a log is searched for these.
@@ -188,7 +204,9 @@ fn in_addresses_and_headers(bytes: &[u8]) -> Vec<(&'static str, Range<usize>)> {
     let mut all = Vec::new();
     let mut add_password = |account: Range<usize>| {
         let colon = bytes[account.clone()].iter().position(|byte| *byte == b':');
-        all.extend(colon.map(|colon| ("the password of a URL", account.start + colon + 1..account.end)));
+        let is_token = || str::from_utf8(&bytes[account.clone()]).is_ok_and(looks::is_random);
+        let start = colon.map(|colon| colon + 1).or_else(|| is_token().then_some(0));
+        all.extend(start.map(|start| ("the password of a URL", account.start + start..account.end)));
     };
     for start in url.find_iter(bytes).map(|place| place + url.needle().len()) {
         let authority = &bytes[start..start + length_before(&bytes[start..], b"/")];

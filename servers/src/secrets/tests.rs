@@ -83,8 +83,62 @@ fn a_file_gives_its_passwords_away_and_keeps_all_else() {
         (".pgpass", "db:5432:shop:application:hunter2\n"),
         (".netrc", "machine database login application password hunter2\n"),
         ("db_password", "hunter2\n"),
+        ("pod.yml", "env:\n  - name: DB_PASSWORD\n    value: hunter2\n  - name: DB_USER\n    value: application\n"),
+        ("pod.json", r#"[{"name": "DB_PASSWORD", "value": "hunter2"}, {"name": "DB_USER", "value": "application"}]"#),
+        (
+            "site.xml",
+            "<name>db.ConnectionPassword</name>\n<value>hunter2</value><name>user</name><value>reader</value>",
+        ),
+        ("beans.xml", r#"<property name="password" value="hunter2"/>"#),
+        ("app.yml", "db:\n  secret: >-\n    hunter2\n  user: application\nsecrets:\n  - db_password\n"),
+        ("app.toml", "password = 'hunter2'\npasswords = [\n  'hunter2',\n]\n"),
+        ("app.py", "get(url, auth=('reader', 'hunter2'))\nsecrets['Production1']"),
+        ("app.py", "HTTPBasicAuth(\"reader\", \"hunter2\")"),
+        ("app.py", "send(\"X-API-Key: \" + settings.HEADERS[\"X-API-Key\"])"),
+        ("redis.conf", "user application on >hunter2 ~* +@all\n"),
+        ("run.sh", "echo user application >started.log\n"),
     ] {
         assert_eq!(blanked(&of_file(name, 0o644, content).1, content), content.replace("hunter2", "XXXXXXX"), "{name}");
+    }
+}
+
+#[test]
+fn a_generated_password_is_found_in_any_format_and_a_name_or_an_id_is_not() {
+    const WORD: &str = "Ku9bE4nV1aLx";
+    for (name, content, is_secret) in [
+        ("app.conf", "login application Ku9bE4nV1aLx", true),
+        ("app.py", "connect('https://hooks.example.com/T01/Ku9bE4nV1aLx')", true),
+        ("app.py", "def Ku9bE4nV1aLx(): pass", false),
+        ("app.conf", "cluster.id = Ku9bE4nV1aLx", false),
+        ("rows.csv", &"Ku9bE4nV1aLx,7\n".repeat(30), false),
+        ("both.pem", "-----BEGIN CERTIFICATE-----\nKu9bE4nV1aLx\n-----END CERTIFICATE-----\nPRIVATE KEY-----", false),
+    ] {
+        assert_eq!(of_file(name, 0o644, content).1.text(WORD.as_bytes()) == MASK, is_secret, "{content}");
+    }
+    let names =
+        "Log4j2Plugins Sha256WithRsaV2 Ed25519KeyPair I18nUtf8ToUtf16 3f786850e387550fdab836ed X509TrustManager";
+    assert_eq!(blanked(&of_file("app.conf", 0o644, names).1, names), names);
+    let (list, secrets) = ("api_keys:\n  - Copperkettle9\n", Secrets::default());
+    assert_eq!(of_file("app.yml", 0o644, list).1.text(b"Copperkettle9"), MASK);
+    secrets.learn_variable("HOOK", "https://hooks.example.com/T01/Ku9bE4nV1aLx");
+    secrets.learn_variable("DSN", "https://7c1e9b52d04f4a86@example.com/42");
+    assert_eq!(secrets.text(b"T01/Ku9bE4nV1aLx 7c1e9b52d04f4a86"), "T01/*** ***");
+}
+
+#[test]
+fn a_value_is_masked_however_it_is_escaped() {
+    for (value, spellings) in [
+        ("Grüne-Wiese", &[r"Gr\u00fcne-Wiese", r"Gr\xc3\xbcne-Wiese", "Gr%C3%BCne-Wiese", "Gr&#252;ne-Wiese"][..]),
+        ("purple monkey", &["purple+monkey", "purple%20monkey"]),
+        ("#port/24!", &["%23port/24%21", "%23port%2F24!"]),
+        (r#"fish\net"7"#, &[r#"fish\\net"7"#, r#"fish\\\\net\\\"7"#]),
+    ] {
+        let secrets = Secrets::default();
+        secrets.learn_variable("PASSWORD", value);
+        for spelling in spellings {
+            assert_eq!(secrets.text(format!("({spelling})").as_bytes()), "(***)", "{spelling}");
+        }
+        assert_eq!(secrets.text(b"purple_monkey port/24"), "purple_monkey port/24");
     }
 }
 
@@ -97,6 +151,10 @@ fn hidden_and_private_files_and_keys_are_withheld_and_installed_software_is_not(
         ("prod.env", 0o644, "", true),
         ("secrets/db", 0o644, "", true),
         ("credentials.json", 0o644, "", true),
+        ("userlist.txt", 0o644, "", true),
+        ("server_jaas.conf", 0o644, "", true),
+        ("tls.der", 0o644, "\x30\x05\x02\x01\x00\x30\x00", true),
+        ("tls.der", 0o644, "\x30\x05\x30\x03\x02\x01\x00", false),
         ("settings.ini", 0o600, "", true),
         ("lib/tls.pem", 0o644, key, true),
         ("/etc/ssl/private/any", 0o640, "", true),

@@ -45,8 +45,8 @@ impl Omissions {
         }
         let mut text = String::from(
             "\n## What you have to supply\n\n\
-             This report has no credentials. Before a replay, put a file of your own at each path whose whole file is left out. \
-             Values are overwritten with `X`, which is enough unless a program checks them against something else. \
+             vopr has left out the credentials that it recognized. Before a replay, put a file of your own at each path \
+             whose whole file is left out. Values are overwritten with `X`, which is enough unless a program checks them against something else. \
              The logs have `***` in their place. A replay needs nothing of `data/`.\n\n\
              | path | left out |\n| --- | --- |\n",
         );
