@@ -57,6 +57,16 @@ fn no_output_takes_the_place_of_another_failure() {
 }
 
 #[test]
+fn a_manual_page_is_not_written_through_a_link() {
+    let here = directory();
+    fs::write(here.path().join("notes"), "mine").unwrap();
+    std::os::unix::fs::symlink("notes", here.path().join("vopr.1")).unwrap();
+    vopr(here.path(), "man .").assert().success();
+    assert_eq!(fs::read_to_string(here.path().join("notes")).unwrap(), "mine");
+    assert!(fs::read_to_string(here.path().join("vopr.1")).unwrap().contains(".TH vopr"));
+}
+
+#[test]
 fn inputs_of_one_name_are_all_imported_once() {
     let here = directory();
     for (folder, input) in [("a", [1; 32]), ("b", [2; 32])] {

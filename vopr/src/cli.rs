@@ -13,7 +13,7 @@ use crate::arguments::{Common, Format};
 use crate::commands::{check, failure, init, known, new, overview, search};
 use crate::line::Line;
 use crate::suites::{Suites, build, kimberlite, share};
-use crate::{defaults, divide, help, spellings, system_option};
+use crate::{defaults, divide, help, man_pages, spellings, system_option};
 use engine::base::error::Error;
 use engine::base::{exit, files, project, terminal, text};
 use engine::process::subprocess::exit_code_here;
@@ -320,8 +320,8 @@ fn run(arguments: Arguments) -> Result<u8, Error> {
         }
         Command::Man { folder } => {
             files::prepare(&folder, "name another folder")?;
-            clap_mangen::generate_to(commands().name(text::program()), &folder)
-                .map_err(|error| Error::Io(format!("cannot write to {}: {error}", text::path(&folder))))?;
+            man_pages::write(commands().name(text::program()), &folder)
+                .map_err(|error| Error::io("write to", &folder, &error, "name another folder"))?;
             Ok(exit::CLEAN)
         }
         Command::Digests(arguments) => search::digests::run(&arguments),

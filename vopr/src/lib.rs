@@ -75,6 +75,8 @@ mod help;
 mod libfuzzer;
 #[cfg(not(fuzzing))]
 mod line;
+#[cfg(not(fuzzing))]
+mod man_pages;
 #[cfg(all(not(fuzzing), any(feature = "dashboard", feature = "tui")))]
 mod offered;
 #[cfg(not(fuzzing))]
