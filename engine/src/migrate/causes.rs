@@ -92,7 +92,7 @@ pub(crate) fn former_rule(outcome: &sim::Outcome) -> Option<String> {
     if let Some((_, error)) = failed_test(violation.rule) {
         return Some(number_classes::without(error).into());
     }
-    let words = || violation.seen.replacen("its last attempt ended with ", FINAL, 1);
+    let words = || violation.seen.replacen("the last attempt of `final` ended with ", FINAL, 1);
     is_ending(violation.rule).then(|| no_panic::message(&words()))
 }
 

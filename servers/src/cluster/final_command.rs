@@ -79,8 +79,10 @@ impl Servers {
         } else if self.site.is_trial {
             return env.cut_off(self.failure("without any fault, the command `final`", ended));
         }
-        let subjects =
-            ["the final command", if moment.phase.is_failover() { "the command `final`" } else { "its last attempt" }];
+        let subjects = [
+            "the final command",
+            if moment.phase.is_failover() { "the command `final`" } else { "the last attempt of `final`" },
+        ];
         let (rule, seen) = words_of_exit(env, INVARIANT, subjects, ended, self.now(env));
         let shortfall =
             Shortfall::Broken { rule: (INVARIANT, rule), expected: "exit code 0".into(), seen, is_of_client: false };

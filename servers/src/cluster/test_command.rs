@@ -221,7 +221,7 @@ impl Servers {
             let advice = "\nhint: after an expected error, the test runs again; let it begin with data of its own";
             env.cut_off(self.failure("even without faults, the test cannot run twice: it", ended) + advice);
         } else if let Some(error) = excuse {
-            let seen = format!("it still failed with `{}`", ended.failures(now)[0].error());
+            let seen = format!("the test still failed with `{}`", ended.failures(now)[0].error());
             let rule = rule_of(&format!("the test still fails after the faults: {error}"));
             return self.failed_for_good(env, rule, "a test that passes once the faults have ended", &seen);
         } else {

@@ -115,6 +115,7 @@ pub enum When {
         /// n, from 1.
         count: u8,
         /// The time from the observation to the action.
+        #[serde(default)]
         delay: Time,
     },
     /// At a site of a server.

@@ -123,10 +123,13 @@ pub fn beside_within(file: &Path, jobs: usize, time: Duration, stop: &AtomicBool
 
 /// What to say if a minimization has not finished, and its result is long or no shorter.
 fn note_on_time(smaller: &Smaller, is_minimal: bool) -> Option<String> {
-    (!is_minimal && (smaller.actions > READABLE || smaller.actions == smaller.actions_before)).then(|| {
-        let command = crate::base::format::about("minimize", &smaller.file);
-        format!("the time for minimizing ran out, so the failure may not need all of its faults; to go on: {command}")
-    })
+    (!is_minimal && (smaller.actions > READABLE || smaller.actions > 1 && smaller.actions == smaller.actions_before))
+        .then(|| {
+            let command = crate::base::format::about("minimize", &smaller.file);
+            format!(
+                "the time for minimizing ran out, so the failure may not need all of its faults; to go on: {command}"
+            )
+        })
 }
 
 /// The limits of the search when no action can be removed: this number of similar cases,
