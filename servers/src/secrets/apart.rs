@@ -18,16 +18,14 @@ pub(super) fn values<'a>(name: &str, indent: usize, rest: &'a str) -> Option<Vec
         (below.take_while(|line| indent_of(line) > indent).map(str::trim).collect(), naming)
     } else if line.is_empty() && rest.starts_with(':') {
         (below.map_while(|line| line.trim().strip_prefix("- ")).map(word).collect(), Naming::Doubtful)
-    } else if let Some(list) = assigned.strip_prefix(['(', '[']) {
-        match strings(list) {
+    } else {
+        match strings(assigned.strip_prefix(['(', '['])?) {
             pair if pair.len() == 2 && name.to_lowercase().ends_with("auth") => (vec![pair[1]], Naming::Certain),
             // An index or a call, as in `secrets["Production1"]`.
             _ if assigned.len() == rest.len() => return None,
             items if items.is_empty() => return None,
             items => (items, Naming::Doubtful),
         }
-    } else {
-        return None;
     };
     all.retain(|value| looks::fits(naming, value));
     Some(all)

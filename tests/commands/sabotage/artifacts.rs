@@ -1,4 +1,4 @@
-//! What a target of cargo-fuzz leaves of a crash: with the calls that `cargo fuzz run` and `tmin` make.
+//! What a target of cargo-fuzz leaves of a crash or a corpus: with the calls that `cargo fuzz` makes.
 
 use std::fs;
 use std::path::Path;
@@ -49,4 +49,22 @@ fn a_timeout_gets_a_file_without_a_run_and_an_input_that_passes_gets_none() {
         assert_eq!(printed(folder.path(), "", input).contains("to replay"), files > 0);
         assert_eq!(kmb_files(&folder.path().join("failures")).len(), files, "{input}");
     }
+}
+
+#[test]
+fn a_merge_keeps_the_inputs_for_which_it_has_no_time() {
+    let folder = directory();
+    let here = folder.path();
+    for name in ["all", "kept"] {
+        fs::create_dir(here.join(name)).unwrap();
+    }
+    for number in 0..8_000 {
+        let branch = Action { when: When::At(900_000_000), what: ActionKind::Branch { draws: number } };
+        let input = codec::encode(&Plan { actions: vec![branch], ..Plan::default() });
+        fs::write(here.join(format!("all/{number}")), input).unwrap();
+    }
+    let merge = sabotaged("sabotage_target", here, "", "-merge=1 kept all").env("VOPR_REPLAY_SECONDS", "1").output();
+    let said = String::from_utf8(merge.unwrap().stderr).unwrap();
+    let skipped = said.split_once("and skipped ").expect(&said).1.split(' ').next().unwrap();
+    assert!(here.join("kept").read_dir().unwrap().count() >= skipped.parse().unwrap(), "{said}");
 }
