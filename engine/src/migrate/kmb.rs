@@ -71,7 +71,7 @@ pub(crate) fn read<T: DeserializeOwned>(version: u16, body: &mut &[u8]) -> Resul
         has_phases: stated[2] == Some(true),
         only_kills: has(KILLS_ONLY),
         symptoms: Symptom::ALL.into_iter().filter(|(_, name)| has(name)).map(|(symptom, _)| symptom).collect(),
-        setup_seed: 0,
+        ..ServerSettings::default()
     };
     case.checks = CheckFilter { is_brief: has(BRIEF), ..CheckFilter::of(list.iter().filter(is_name)) };
     case.tests_failover = has(FAILOVER);

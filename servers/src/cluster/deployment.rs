@@ -248,6 +248,7 @@ impl Site {
         Ok(())
     }
 
+    #[allow(clippy::unnested_or_patterns, reason = "the macro is a list of patterns")]
     fn act_by_name(
         &self,
         run: &mut Run,
@@ -310,8 +311,21 @@ impl Site {
             }
             ActionKind::FillDisk { .. } | ActionKind::FailLookups { .. } => run.orders.push((id, named)),
             _ if !is_up => return Err(SkipReason::NoTarget),
-            // `orders.rs` carries out the others.
-            _ => run.orders.push((id, named)),
+            // `orders.rs` carries these out.
+            ActionKind::Restart { .. }
+            | ActionKind::Terminate { .. }
+            | ActionKind::NewAddress { .. }
+            | ActionKind::SilenceConnection { .. }
+            | ActionKind::ResetConnection { .. }
+            | ActionKind::ReadOnlyDisk { .. }
+            | ActionKind::Preempt { .. }
+            | ActionKind::NoSpace { .. }
+            | ActionKind::IoError { .. }
+            | ActionKind::ReadError { .. }
+            | ActionKind::OpenError { .. }
+            | ActionKind::ShortWrite { .. }
+            | ActionKind::HoldThread { .. } => run.orders.push((id, named)),
+            ActionKind::Suspend { .. } | sim::unnamed_action!() => unreachable!("the world carries out {named:?}"),
         }
         Ok(Some(named.fault()))
     }

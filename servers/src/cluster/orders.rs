@@ -19,7 +19,7 @@ use crate::kernel::{Exact, Hit};
 const UNTIL_REMOUNT: Time = 500 * MILLISECOND;
 
 impl Servers {
-    #[allow(clippy::too_many_lines, reason = "one arm for each kind of action")]
+    #[allow(clippy::unnested_or_patterns, reason = "the macro is a list of patterns")]
     pub(super) fn obey(&mut self, env: &mut World<'_>, order: ActionKind) {
         let speed = self.site.run().speed;
         let exact = match order {
@@ -77,56 +77,7 @@ impl Servers {
             | ActionKind::Restore { .. }
             | ActionKind::LoseQuorum { .. }
             | ActionKind::Readmit { .. }
-            | ::sim::ActionKind::Partition { .. }
-            | ::sim::ActionKind::Isolate { .. }
-            | ::sim::ActionKind::Cut { .. }
-            | ::sim::ActionKind::Clog { .. }
-            | ::sim::ActionKind::Loss { .. }
-            | ::sim::ActionKind::Delay { .. }
-            | ::sim::ActionKind::Duplicate { .. }
-            | ::sim::ActionKind::Reorder { .. }
-            | ::sim::ActionKind::Crash { .. }
-            | ::sim::ActionKind::PowerLoss { .. }
-            | ::sim::ActionKind::Pause { .. }
-            | ::sim::ActionKind::BitFlip { .. }
-            | ::sim::ActionKind::LostWrite { .. }
-            | ::sim::ActionKind::MisdirectedWrite { .. }
-            | ::sim::ActionKind::DiskError { .. }
-            | ::sim::ActionKind::DiskSlow { .. }
-            | ::sim::ActionKind::DiskFull { .. }
-            | ::sim::ActionKind::ClockStep { .. }
-            | ::sim::ActionKind::ClockDrift { .. }
-            | ::sim::ActionKind::ClockFreeze { .. }
-            | ::sim::ActionKind::Burst { .. }
-            | ::sim::ActionKind::ClientCrash { .. }
-            | ::sim::ActionKind::DuplicateRequest { .. }
-            | ::sim::ActionKind::Lie { .. }
-            | ::sim::ActionKind::NoNtp { .. }
-            | ::sim::ActionKind::WrongNtp { .. }
-            | ::sim::ActionKind::FlippedBits { .. }
-            | ::sim::ActionKind::TruncatedRecord { .. }
-            | ::sim::ActionKind::ShiftedRecord { .. }
-            | ::sim::ActionKind::StaleRead { .. }
-            | ::sim::ActionKind::Reconfigure { .. }
-            | ::sim::ActionKind::Garble { .. }
-            | ::sim::ActionKind::CrashMidway { .. }
-            | ::sim::ActionKind::Throttle { .. }
-            | ::sim::ActionKind::Twins { .. }
-            | ::sim::ActionKind::Transfer { .. }
-            | ::sim::ActionKind::Wipe { .. }
-            | ::sim::ActionKind::Starve { .. }
-            | ::sim::ActionKind::Branch { .. }
-            | ::sim::ActionKind::Heal
-            | ::sim::ActionKind::Link { .. }
-            | ::sim::ActionKind::Star { .. }
-            | ::sim::ActionKind::Bridge { .. }
-            | ::sim::ActionKind::Chain { .. }
-            | ::sim::ActionKind::Kill { .. }
-            | ::sim::ActionKind::Strand { .. }
-            | ::sim::ActionKind::Tune { .. }
-            | ::sim::ActionKind::Falsify { .. }
-            | ::sim::ActionKind::Amnesia
-            | ::sim::ActionKind::Weigh { .. } => {
+            | sim::unnamed_action!() => {
                 unreachable!("`Site::act_by_name` leaves {order:?} to the operator or the world")
             }
         };
