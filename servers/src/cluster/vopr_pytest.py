@@ -20,10 +20,10 @@ has_own_seed = False
 plain_seed = random.seed
 
 
-def own_seed(*arguments: Any, **options: Any) -> None:
+def own_seed(a: Any = None, version: int = 2) -> None:
     global has_own_seed
-    has_own_seed = True
-    plain_seed(*arguments, **options)
+    has_own_seed = a is not None
+    plain_seed(a, version)
 
 
 random.seed = own_seed

@@ -232,8 +232,10 @@ fn each_run_has_its_own_random_numbers() {
         crate::pytest::command()
     );
     lab.edit("test_dice.py", "assert operation != \"read\"", "assert operation");
+    lab.edit("test_dice.py", "drew {operation}", "drew {random.getrandbits(64)}");
+    lab.edit("test_dice.py", "def test_a", "random.seed()\ndef test_a");
     let draws = |text: String| text.matches("sometimes \"drew").count();
-    assert_eq!(draws(lab.runs(&cluster, "--scenario baseline -n 16", 0, "16 passed")), 4);
+    assert_eq!(draws(lab.runs(&cluster, "--scenario baseline -n 16 --verbose", 0, "16 passed")), 16);
     lab.edit("test_dice.py", "def test_a", "random.seed(7)\ndef test_a");
     assert_eq!(draws(lab.runs(&cluster, "--scenario baseline -n 4", 0, "4 passed")), 1, "the test's own seed counts");
     let node = "node = 'echo vopr sometimes 1 drew $(od -An -N4 -tx4 /dev/urandom); echo vopr always 1 it runs; exec sleep 99'";
