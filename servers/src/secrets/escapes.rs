@@ -27,8 +27,9 @@ impl Escapable {
     /// The places of the value, each with at least one escape.
     pub(super) fn find<'a>(&'a self, bytes: &'a [u8]) -> impl Iterator<Item = Range<usize>> + 'a {
         self.first.find_iter(bytes).filter_map(|start| {
+            let end = start + self.length_at(&bytes[start..])?;
             let before = (start.saturating_sub(ESCAPE_MAX)..start).find(|at| escape(&bytes[*at..]) == Some(start - at));
-            let place = before.unwrap_or(start)..start + self.length_at(&bytes[start..])?;
+            let place = before.unwrap_or(start)..end;
             bytes[place.clone()].iter().any(|byte| b"%\\&+".contains(byte)).then_some(place)
         })
     }
