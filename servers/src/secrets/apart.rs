@@ -19,8 +19,9 @@ pub(super) fn values<'a>(name: &str, indent: usize, rest: &'a str) -> Option<Vec
     } else if line.is_empty() && rest.starts_with(':') {
         (below.map_while(|line| line.trim().strip_prefix("- ")).map(word).collect(), Naming::Doubtful)
     } else {
+        let is_login = assigned.starts_with('(') && name.to_lowercase().ends_with("auth");
         match strings(assigned.strip_prefix(['(', '['])?) {
-            pair if pair.len() == 2 && name.to_lowercase().ends_with("auth") => (vec![pair[1]], Naming::Certain),
+            pair if pair.len() == 2 && is_login => (vec![pair[1]], Naming::Certain),
             // An index or a call, as in `secrets["Production1"]`.
             _ if assigned.len() == rest.len() => return None,
             items if items.is_empty() => return None,

@@ -95,6 +95,7 @@ fn a_file_gives_its_passwords_away_and_keeps_all_else() {
         ("app.py", "get(url, auth=('reader', 'hunter2'))\nsecrets['Production1']"),
         ("app.py", "HTTPBasicAuth(\"reader\", \"hunter2\")"),
         ("app.py", "send(\"X-API-Key: \" + settings.HEADERS[\"X-API-Key\"])"),
+        ("app.toml", "auth = ['kerberos', 'digest']\n"),
         ("redis.conf", "user application on >hunter2 ~* +@all\n"),
         ("run.sh", "echo user application >started.log\n"),
     ] {

@@ -46,8 +46,9 @@ impl Omissions {
         let mut text = String::from(
             "\n## What you have to supply\n\n\
              vopr has left out the credentials that it recognized. Before a replay, put a file of your own at each path \
-             whose whole file is left out. Values are overwritten with `X`, which is enough unless a program checks them against something else. \
-             The logs have `***` in their place. A replay needs nothing of `data/`.\n\n\
+             whose whole file is left out. Values are overwritten with `X`, which is enough unless a program checks \
+             them against something else. The logs have `***` in their place. \
+             A replay needs nothing of `data/`.\n\n\
              | path | left out |\n| --- | --- |\n",
         );
         for (path, words) in self.rows() {
