@@ -3,9 +3,14 @@
 #     - uses: OWNER/vopr@main
 #       with:
 #         regressions: regressions
+#
+# With `install-only: true`, it only puts vopr into PATH, as tests with `vopr-test` need it.
 name: vopr
 description: Searches a replicated system for broken invariants
 inputs:
+  install-only:
+    description: Whether to install vopr for later steps, and search nothing. The program is built once for each version, and cached.
+    default: "false"
   program:
     description: The program with your system, such as target/release/my-system. Without one, vopr itself is built, with the systems that it has.
     default: ""
@@ -41,7 +46,7 @@ runs:
         [ "$MATRIX" = null ] || name=$name-$(cksum <<< "$MATRIX" | cut -d ' ' -f 1)
         echo "name=$name" >> "$GITHUB_OUTPUT"
         case $ARGUMENTS:$GITHUB_EVENT_NAME in :pull_request* | :merge_group) echo seeded=true >> "$GITHUB_OUTPUT" ;; esac
-    - if: steps.job.outputs.seeded != 'true'
+    - if: inputs.install-only != 'true' && steps.job.outputs.seeded != 'true'
       uses: actions/cache/restore@v5
       with:
         path: ${{ inputs.directory }}
@@ -72,6 +77,7 @@ runs:
         path: ${{ runner.temp }}/vopr-program
         key: ${{ steps.sources.outputs.key }}
     - id: campaign
+      if: inputs.install-only != 'true'
       shell: bash
       env:
         PROGRAM: ${{ inputs.program }}
@@ -86,7 +92,7 @@ runs:
         while IFS= read -r -d '' word; do words+=("$word"); done < "$RUNNER_TEMP/vopr-words"
         "${words[@]}" ${KNOWN:+"--known=$KNOWN"} --output-dir "$DIRECTORY" --sarif-output "$DIRECTORY/vopr.sarif"
     - id: regressions
-      if: ${{ !cancelled() && inputs.regressions != '' }}
+      if: ${{ !cancelled() && inputs.install-only != 'true' && inputs.regressions != '' }}
       shell: bash
       env:
         PROGRAM: ${{ inputs.program }}
@@ -99,16 +105,16 @@ runs:
         words=()
         while IFS= read -r -d '' word; do words+=("$word"); done < "$RUNNER_TEMP/vopr-words"
         "${words[@]}" ${KNOWN:+"--known=$KNOWN"} -- "$REGRESSIONS"
-    - if: always() && steps.job.outputs.seeded != 'true'
+    - if: always() && inputs.install-only != 'true' && steps.job.outputs.seeded != 'true'
       uses: actions/cache/save@v5
       with:
         path: ${{ inputs.directory }}
         key: ${{ steps.job.outputs.name }}-${{ github.run_id }}-${{ github.run_attempt }}
-    - if: always() && inputs.alerts == 'true'
+    - if: always() && inputs.install-only != 'true' && inputs.alerts == 'true'
       uses: github/codeql-action/upload-sarif@v4
       with:
         sarif_file: ${{ inputs.directory }}/vopr.sarif
-    - if: always()
+    - if: always() && inputs.install-only != 'true'
       uses: actions/upload-artifact@v7
       with:
         name: ${{ steps.job.outputs.name }}

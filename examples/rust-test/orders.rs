@@ -12,6 +12,7 @@ use vopr_test::{Cluster, Host};
 const PATIENCE: Duration = Duration::from_secs(1);
 
 #[test]
+#[cfg_attr(not(all(target_os = "linux", target_arch = "x86_64")), ignore = "vopr needs Linux on x86-64")]
 fn no_order_is_lost() {
     Cluster::new().host("store", store).run(client);
 }

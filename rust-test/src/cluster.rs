@@ -5,16 +5,22 @@ use std::path::PathBuf;
 use std::process::{ExitCode, Termination};
 use std::time::Duration;
 
+use serde::de::DeserializeOwned;
+
+use crate::decoder::{self, Message};
 use crate::fault::{self, Fault};
-use crate::host::{Host, or_panic, tell};
-use crate::job::{self, Job};
+use crate::host::{Host, or_panic};
+use crate::job::{self, Job, tell};
 use crate::keys::{Keys, Value};
 use crate::layout::{CLIENT, Layout};
-use crate::search::Search;
+use crate::reports::{Reports, Rule};
+use crate::search::{self, Budget, Search};
+#[cfg(unix)]
+use crate::shared_state::{Captures, Watch};
 
-const RUNS: u64 = 100;
-/// No host can have this name.
+/// No host can have these names. Without the `@`, they are keys of a cluster file.
 const FINAL: &str = "@final";
+const DECODER: &str = "@decoder";
 
 thread_local! {
     /// How many clusters the test on this thread has run.
@@ -25,8 +31,8 @@ type Closure<'a> = Box<dyn FnOnce(Host) -> ExitCode + 'a>;
 
 /// Hosts on simulated machines, against which a client runs under faults.
 ///
-/// Each closure runs in a process of its own, so closures share no memory. That process runs the test function from its
-/// start up to [`run`](Cluster::run). A closure returns what `main` may return, and a panic of any of its threads or
+/// Each closure runs in a process of its own, which runs the test function from its start up to
+/// [`run`](Cluster::run). So closures share no memory, and changing what several have captured is an error. A closure returns what `main` may return, and a panic of any of its threads or
 /// tasks ends its process.
 #[must_use = "a cluster does nothing without `run`"]
 #[derive(Default)]
@@ -36,7 +42,8 @@ pub struct Cluster<'a> {
     commands: Vec<(String, String)>,
     keys: Keys,
     faults: Vec<(String, Fault)>,
-    runs: Option<u64>,
+    reports: Reports,
+    budget: Budget,
     known: Option<PathBuf>,
 }
 
@@ -80,6 +87,42 @@ impl<'a> Cluster<'a> {
         self
     }
 
+    /// Adds a rule across hosts. `check` sees each [report](Host::report) of its type with the name of its machine, in
+    /// the order in which they are made. If it panics, the rule is broken. Crashes do not reset what it has captured.
+    ///
+    /// ```no_run
+    /// # use vopr_test::Cluster;
+    /// #[derive(serde::Serialize, serde::Deserialize)]
+    /// struct Leads(u64);
+    ///
+    /// let mut leaders = std::collections::HashMap::new();
+    /// # let _ =
+    /// Cluster::new().rule("one leader in a term", move |host, Leads(term)| {
+    ///     assert_eq!(leaders.entry(term).or_insert(host.to_string()), host);
+    /// });
+    /// ```
+    pub fn rule<T: DeserializeOwned>(mut self, name: &str, check: impl FnMut(&str, T) + Send + 'static) -> Self {
+        self.reports.rules.push(Rule::new(name, check));
+        self
+    }
+
+    /// Checks what the client records in its [sessions](Host::session) against a workload of `vopr check`, such as
+    /// `register`. `set("history.consistency", "sequential")` asks for another level.
+    pub fn history(self, workload: &str) -> Self {
+        self.set("history.workload", workload)
+    }
+
+    /// Says what a message means, for the story of a failure. With `None` or a panic, the story has its bytes.
+    pub fn decode(self, decode: impl FnMut(&Message) -> Option<String> + 'a) -> Self {
+        self.with_closure(DECODER, |_| decoder::serve(decode))
+    }
+
+    /// The day on which the clocks begin, such as `2030-01-31`. By default they begin at the next midnight in UTC, so
+    /// that a fresh certificate is valid, and a saved failure keeps its day.
+    pub fn date(self, day: &str) -> Self {
+        self.set("date", day)
+    }
+
     /// Declares a fault that a closure [injects](Host::inject) by this name. vopr then adds no faults of its own, and
     /// varies only the delays, the order of threads and the [steps](Host::step). Faults with one name happen together.
     pub fn fault(mut self, name: &str, fault: Fault) -> Self {
@@ -89,7 +132,13 @@ impl<'a> Cluster<'a> {
 
     /// The number of runs of a test: 100 by default.
     pub fn runs(mut self, runs: u64) -> Self {
-        self.runs = Some(runs);
+        self.budget.runs = runs;
+        self
+    }
+
+    /// The real time after which the search ends, even if runs are left: a minute by default.
+    pub fn time(mut self, time: Duration) -> Self {
+        self.budget.time = time;
         self
     }
 
@@ -156,15 +205,18 @@ impl<'a> Cluster<'a> {
     pub fn run<T: Termination>(self, client: impl FnOnce(Host) -> T + 'a) {
         let (this, number) = (self.with_closure(CLIENT, client), CLUSTERS.replace(CLUSTERS.get() + 1));
         match Job::own() {
-            None => or_panic(this.search(number)),
             Some((job, index)) if job.cluster == number => this.serve(&job, index),
+            None if search::described().is_none_or(|cluster| cluster == number) => or_panic(this.search(number)),
             // The process is for a later cluster of this test.
-            Some(_) => {}
+            _ => {}
         }
     }
 
+    // The variables of the test have to be above this frame.
+    #[inline(never)]
     fn serve(self, job: &Job, index: usize) -> ! {
-        let Cluster { layout, closures, keys, faults, .. } = self;
+        let check_state = self.watch_state(job);
+        let Cluster { layout, closures, keys, faults, reports, .. } = self;
         let Some((_, main)) = closures.into_iter().find(|(name, _)| *name == job.closure) else {
             panic!("the test has no host `{}` here; it has to build the same cluster each time", job.closure)
         };
@@ -173,15 +225,42 @@ impl<'a> Cluster<'a> {
             tell("cue");
         }
         let place = layout.machines(&job.closure).map_or((layout.hosts(), 0), |machines| (machines.start, index));
-        let host = Host::new(layout, place, faults.into_iter().map(|(name, _)| name), !keys.is_on("new_addresses"));
-        job::run(|| main(host))
+        let faults = faults.into_iter().map(|(name, _)| name);
+        let host = Host::new(layout, place, faults, !keys.is_on("new_addresses"), reports);
+        job::run(|| {
+            let code = main(host.clone());
+            check_state();
+            host.all_reports().conclude();
+            code
+        })
+    }
+
+    /// Begins to watch what the closures share, and returns a last check of it.
+    #[cfg(unix)]
+    #[inline(never)]
+    fn watch_state(&self, job: &Job) -> impl Fn() + use<> {
+        let captures = |(name, closure): &(String, Closure<'_>)| Captures {
+            address: (&raw const **closure).expose_provenance(),
+            size: size_of_val(&**closure),
+            machines: self.layout.machines(name).map_or(usize::from(name != DECODER), |it| it.len()),
+        };
+        let closures: Vec<_> = self.closures.iter().map(captures).collect();
+        let watch = Watch::of(&closures, (&raw const closures).addr()).filter(|_| job.closure != DECODER);
+        let watch: Option<&'static Watch> = watch.map(|watch| &*Box::leak(Box::new(watch)));
+        watch.inspect(|&watch| _ = std::thread::spawn(|| watch.keep()));
+        move || _ = watch.map(Watch::check)
+    }
+
+    #[cfg(not(unix))]
+    fn watch_state(&self, _: &Job) -> impl Fn() + use<> {
+        || ()
     }
 
     fn search(&self, number: usize) -> Result<(), String> {
         self.check()?;
         let scenario = (!self.faults.is_empty()).then(|| fault::scenario(&self.faults, &self.layout)).transpose()?;
-        let file = |start: &[String]| self.file(start, number);
-        Search::new(number, &file, scenario, self.known.as_deref())?.run(self.runs.unwrap_or(RUNS))
+        let file = |start: &[String], defaults| self.file(start, number, defaults);
+        Search::new(number, &file, scenario, self.known.as_deref())?.run(self.budget)
     }
 
     fn check(&self) -> Result<(), String> {
@@ -200,9 +279,10 @@ impl<'a> Cluster<'a> {
         Ok(())
     }
 
-    /// The cluster file. `start` is the command that runs this test.
-    fn file(&self, start: &[String], number: usize) -> String {
-        format!("# Each run of the test writes this file anew.\n{}{}", self.own_keys(start, number), self.keys)
+    /// The cluster file. `start` is the command that runs this test, and the test's own keys outrank the `defaults`.
+    fn file(&self, start: &[String], number: usize, defaults: Keys) -> String {
+        let (own, keys) = (self.own_keys(start, number), defaults.with(&self.keys));
+        format!("# Each run of the test writes this file anew.\n{own}{keys}")
     }
 
     fn own_keys(&self, start: &[String], cluster: usize) -> Keys {
@@ -215,8 +295,8 @@ impl<'a> Cluster<'a> {
             keys.set(&format!("roles.{name}.nodes"), count);
         }
         keys.set("test", job(CLIENT));
-        if self.closures.iter().any(|(name, _)| name == FINAL) {
-            keys.set("final", job(FINAL));
+        for (name, _) in self.closures.iter().filter(|(name, _)| name.starts_with('@')) {
+            keys.set(&name[1..], job(name));
         }
         keys
     }
@@ -232,7 +312,7 @@ mod tests {
 
     #[test]
     fn the_file_has_the_hosts_in_their_order_and_then_the_keys() {
-        let file = cluster().finally(|_| ()).crashes(false).env("A.B", "c").file(&["./t".into()], 1);
+        let file = cluster().finally(|_| ()).crashes(false).env("A.B", "c").file(&["./t".into()], 1, Keys::default());
         let expected = [
             r#"roles.node.node = ["./t", "vopr-job:1:node:{index}"]"#,
             "roles.node.nodes = 3",

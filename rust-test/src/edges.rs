@@ -1,8 +1,9 @@
 //! Builds the test program again for a campaign, with a flag for each edge of the workspace's crates.
 
 use std::path::{Path, PathBuf};
-use std::process::{self, Command, Stdio};
-use std::{env, fs, io};
+use std::{fs, io, process};
+
+use serde_json::Value;
 
 use crate::test_program::TestProgram;
 
@@ -17,22 +18,27 @@ exec "$@" -Cpasses=sancov-module -Cllvm-args=-sanitizer-coverage-level=3 \
 pub(crate) fn build(program: &TestProgram, folder: &Path) -> Result<PathBuf, String> {
     let wrapper = folder.join("edges.sh");
     write_wrapper(&wrapper, &program.test).map_err(|error| format!("cannot write {}: {error}", wrapper.display()))?;
-    let output = Command::new(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()))
+    let output = program
+        .cargo
+        .command(&program.package)
         .args(["test", "--no-run", "--message-format=json-render-diagnostics"])
         .args(program.cargo_options())
-        .current_dir(&program.package)
         .env("RUSTC_WORKSPACE_WRAPPER", wrapper)
         // The dependencies are not built again, and the user's own programs are not replaced.
-        .env("CARGO_BUILD_BUILD_DIR", program.build_folder())
+        .env("CARGO_BUILD_BUILD_DIR", &program.build_folder)
         .env("CARGO_TARGET_DIR", folder.join("edges"))
-        .stdin(Stdio::null())
         .output()
         .map_err(|error| format!("cannot start cargo: {error}"))?;
-    let (messages, start) = (String::from_utf8_lossy(&output.stdout), format!("{}-", program.name));
-    let mut programs = messages.split("\"executable\":\"").skip(1).filter_map(|rest| rest.split('"').next());
-    let own = programs.find(|path| path.rsplit_once('/').is_some_and(|(_, file)| file.starts_with(&start)));
+    let mut messages = serde_json::Deserializer::from_slice(&output.stdout).into_iter::<Value>().map_while(Result::ok);
+    let own = messages.find_map(|built| {
+        let is_of_package = Path::new(built["manifest_path"].as_str()?).parent() == Some(&program.package);
+        let is_own = built["target"]["name"].as_str()?.replace('-', "_") == program.name;
+        built["executable"]
+            .as_str()
+            .filter(|_| is_of_package && is_own && built["profile"]["test"] == true)
+            .map(PathBuf::from)
+    });
     own.filter(|_| output.status.success())
-        .map(PathBuf::from)
         .ok_or_else(|| format!("cargo has not built it:\n{}", String::from_utf8_lossy(&output.stderr).trim_end()))
 }
 

@@ -1,22 +1,32 @@
 //! What a closure knows of its machine, and what it can ask of vopr.
 
-use std::collections::BTreeMap;
-use std::fmt::Debug;
-use std::io::{self, Write};
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::{self, Debug};
 use std::net::{IpAddr, Ipv4Addr};
-use std::sync::{Arc, Mutex, PoisonError};
-use std::{env, fs};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+use std::{env, fs, thread};
 
 use arbitrary::{Arbitrary, Unstructured};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 
 use crate::fault::TIMES_MAX;
-use crate::layout::Layout;
+use crate::history::Session;
+use crate::job::{mistake, tell};
+use crate::layout::{CLIENT, Layout};
+use crate::reports::Reports;
 
 /// The machine on which a closure runs: that of a host, or that of the client. Clones can go to other threads.
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 pub struct Host(Arc<Shared>);
 
-#[derive(Debug)]
+impl Debug for Host {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_tuple("Host").field(&self.name()).finish()
+    }
+}
+
 struct Shared {
     layout: Layout,
     machine: usize,
@@ -25,6 +35,7 @@ struct Shared {
     has_fixed_addresses: bool,
     /// The declared faults, and how often this process has injected each.
     faults: Mutex<BTreeMap<String, usize>>,
+    reports: Mutex<Reports>,
 }
 
 impl Host {
@@ -33,9 +44,15 @@ impl Host {
         (first, index): (usize, usize),
         faults: impl Iterator<Item = String>,
         has_fixed_addresses: bool,
+        reports: Reports,
     ) -> Host {
         let (machine, faults) = (first + index, Mutex::new(faults.map(|name| (name, 0)).collect()));
-        Host(Arc::new(Shared { name: layout.name(machine), layout, machine, index, has_fixed_addresses, faults }))
+        let (name, reports) = (layout.name(machine), Mutex::new(reports));
+        Host(Arc::new(Shared { layout, machine, index, name, has_fixed_addresses, faults, reports }))
+    }
+
+    pub(crate) fn all_reports(&self) -> MutexGuard<'_, Reports> {
+        self.0.reports.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Its name, such as `store` or `node-1`. Other machines can connect to a host by that name. The client is `test`.
@@ -98,12 +115,83 @@ impl Host {
         assert!(*times <= TIMES_MAX, "the fault `{fault}` can happen at most {TIMES_MAX} times in a run");
         tell(&format!("cue {fault}"));
     }
-}
 
-/// One write keeps the line whole among those of other threads.
-pub(crate) fn tell(words: &str) {
-    let line = format!("vopr {}\n", words.replace('\n', " "));
-    io::stderr().write_all(line.as_bytes()).expect("vopr reads the standard error");
+    /// Shows an observation to each [rule](crate::Cluster::rule) of its type. No fault loses or delays it.
+    pub fn report<T: Serialize + DeserializeOwned>(&self, observation: &T) {
+        self.all_reports().add(self.name(), observation);
+    }
+
+    /// All reports of this type so far in their order, each with the name of its machine.
+    pub fn reports<T: DeserializeOwned>(&self) -> Vec<(String, T)> {
+        self.all_reports().all()
+    }
+
+    /// A new client of the [history](crate::Cluster::history).
+    pub fn session(&self) -> Session {
+        Session::new()
+    }
+
+    /// Loses all messages between two sides until [`release`](Host::release). A side is a host, a group, or `test` for
+    /// the client.
+    ///
+    /// This and the following faults last until the test ends them, or the client ends. vopr's own come on top.
+    pub fn cut(&self, one: &str, other: &str) {
+        self.order("cut", &[&[one, other], &[other, one]]);
+    }
+
+    /// The same for one direction.
+    pub fn cut_one_way(&self, from: &str, to: &str) {
+        self.order("cut", &[&[from, to]]);
+    }
+
+    /// Keeps all messages between two sides back until [`release`](Host::release).
+    pub fn hold(&self, one: &str, other: &str) {
+        self.order("hold", &[&[one, other], &[other, one]]);
+    }
+
+    /// Ends the cuts and the holds between two sides, and delivers what was held.
+    pub fn release(&self, one: &str, other: &str) {
+        self.order("release", &[&[one, other], &[other, one]]);
+    }
+
+    /// Crashes a host or a group, which stays down until [`restart`](Host::restart). That is a power failure, unless the
+    /// cluster has `power_loss(false)`.
+    pub fn crash(&self, host: &str) {
+        self.order("crash", &[&[host]]);
+    }
+
+    /// Starts a host or a group again. One that is up crashes first.
+    pub fn restart(&self, host: &str) {
+        self.order("restart", &[&[host]]);
+    }
+
+    fn order(&self, verb: &str, targets: &[&[&str]]) {
+        let layout = &self.0.layout;
+        let machines = |side: &str| {
+            let of_client = (side == CLIENT && targets[0].len() == 2).then(|| layout.hosts()..layout.hosts() + 1);
+            of_client
+                .unwrap_or_else(|| layout.machines(side).unwrap_or_else(|why| mistake(&format!("`{verb}`: {why}"))))
+        };
+        let mut orders = BTreeSet::new();
+        for sides in targets {
+            for first in machines(sides[0]) {
+                let Some(other) = sides.get(1) else {
+                    orders.insert(layout.name(first));
+                    continue;
+                };
+                let others = machines(other).filter(|other| *other != first);
+                orders.extend(others.map(|other| format!("{} {}", layout.name(first), layout.name(other))));
+            }
+        }
+        if orders.is_empty() {
+            mistake(&format!("`{verb}` needs two different machines"));
+        }
+        for names in orders {
+            tell(&format!("fault {verb} {names}"));
+        }
+        // The other machines follow the order before time goes on.
+        thread::sleep(Duration::from_micros(1));
+    }
 }
 
 /// The panic names the line of the test.

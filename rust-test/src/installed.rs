@@ -17,7 +17,8 @@ pub(crate) fn variable(name: &str) -> Option<OsString> {
 pub(crate) fn find() -> Result<PathBuf, String> {
     if !cfg!(all(target_os = "linux", target_arch = "x86_64")) {
         return Err("this test has not run: vopr simulates machines only on Linux for x86-64\n\
-             hint: to leave it out elsewhere, write #[cfg(all(target_os = \"linux\", target_arch = \"x86_64\"))]"
+             hint: to have it reported as skipped elsewhere, write above it: \
+             #[cfg_attr(not(all(target_os = \"linux\", target_arch = \"x86_64\")), ignore = \"vopr needs Linux on x86-64\")]"
             .into());
     }
     let program = PathBuf::from(variable("VOPR_PROGRAM").unwrap_or_else(|| "vopr".into()));

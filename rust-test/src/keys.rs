@@ -78,6 +78,12 @@ impl Keys {
         }
     }
 
+    #[must_use]
+    pub fn with(mut self, others: &Keys) -> Keys {
+        others.0.iter().for_each(|(key, value)| self.set(key, value.clone()));
+        self
+    }
+
     pub fn is_on(&self, key: &str) -> bool {
         self.0.contains(&(key.into(), true.into()))
     }

@@ -5,23 +5,47 @@ use std::ffi::OsString;
 use std::fs::{self, File};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::{self, Command};
+use std::time::Duration;
 
 use crate::installed::{self, variable};
-use crate::test_program::{TestProgram, quoted};
-use crate::{edges, fault};
+use crate::keys::Keys;
+use crate::program::{self, Ended, VIOLATION, cannot};
+use crate::test_program::{TestProgram, library_path, quoted};
+use crate::{edges, fault, hints, reports};
 
 /// The folder of the saved failures, in the package.
 const REGRESSIONS: &str = "vopr-regressions";
+/// The folder for a failure that shows in the place of a saved one.
+const OTHERS: &str = "others";
 /// So many similar runs have to pass before a saved failure counts as fixed. Each later test pays for them again.
 const SIMILAR_RUNS: &str = "20";
-const VIOLATION: i32 = 1;
+const NO_RACES: &str =
+    "races were not tried: only a campaign, or `set(\"functions\", true)`, holds threads in functions";
+
+/// When a short search ends.
+#[derive(Clone, Copy)]
+pub(crate) struct Budget {
+    pub runs: u64,
+    pub time: Duration,
+}
+
+impl Default for Budget {
+    fn default() -> Budget {
+        Budget { runs: 100, time: Duration::from_secs(60) }
+    }
+}
+
+/// The cluster whose file vopr has asked for, to replay a saved failure. The test then searches nothing.
+pub(crate) fn described() -> Option<usize> {
+    variable("VOPR_DESCRIBE")?.to_str()?.parse().ok()
+}
 
 pub(crate) struct Search<'a> {
     vopr: PathBuf,
     program: TestProgram,
-    /// Makes the cluster file from the command that starts the test.
-    cluster_file: &'a dyn Fn(&[String]) -> String,
+    /// Makes the cluster file from the command that starts the test, and the keys that it has by default.
+    cluster_file: &'a dyn Fn(&[String], Keys) -> String,
     /// The scenario file, if the test has faults of its own.
     scenario: Option<String>,
     known: Option<&'a Path>,
@@ -30,18 +54,11 @@ pub(crate) struct Search<'a> {
     regressions: PathBuf,
 }
 
-/// How a command of vopr has ended.
-struct Ended {
-    code: Option<i32>,
-    /// Its result and its errors.
-    text: String,
-}
-
 impl<'a> Search<'a> {
     /// `number` counts the earlier clusters of the test.
     pub fn new(
         number: usize,
-        cluster_file: &'a dyn Fn(&[String]) -> String,
+        cluster_file: &'a dyn Fn(&[String], Keys) -> String,
         scenario: Option<String>,
         known: Option<&'a Path>,
     ) -> Result<Search<'a>, String> {
@@ -55,19 +72,23 @@ impl<'a> Search<'a> {
     }
 
     /// The error is the message of the test's panic.
-    pub fn run(&self, runs: u64) -> Result<(), String> {
+    pub fn run(&self, budget: Budget) -> Result<(), String> {
         let (time, iterations, seed) = (variable("VOPR_TIME"), number("VOPR_ITERATIONS")?, number("VOPR_SEED")?);
         let jobs = number("VOPR_JOBS")?.unwrap_or(1);
         // Another process may be running the same test.
-        let lock = fs::create_dir_all(&self.work).and_then(|()| File::create(self.work.join("lock")));
-        let _lock = lock.and_then(|file| file.lock().map(|()| file)).map_err(cannot("write", &self.work))?;
-        let plain = self.write_cluster("cluster.toml", &self.program.path)?;
-        for file in failure_files(&self.regressions)? {
-            self.replay(&file, &plain)?;
+        let _lock = lock(&self.work).map_err(cannot("write", &self.work))?;
+        let plain = self.write_cluster("cluster.toml", &self.program.path, Keys::default())?;
+        if described().is_some() {
+            println!("\nvopr cluster {}", plain.display());
+            process::exit(0);
+        }
+        // The newest one is the bug at hand. An older one may lead to that, too.
+        for file in failure_files(&self.regressions)?.iter().rev() {
+            self.replay(file, &plain)?;
         }
 
         let is_campaign = time.is_some();
-        let cluster = if is_campaign { self.with_edges()? } else { self.without_functions(&plain)? };
+        let cluster = if is_campaign { self.with_edges()? } else { Some(self.without_functions()?) };
         let cluster = cluster.unwrap_or_else(|| plain.clone());
         let data = self.data_directory(is_campaign)?;
         // With given faults, the fuzzer has little to change, and fresh seeds reach more.
@@ -75,16 +96,22 @@ impl<'a> Search<'a> {
         let mut search = self.vopr(if is_random { "run" } else { "fuzz" }, &cluster);
         search.args((!is_random).then_some("--stop-on-first"));
         search.arg("--output-dir").arg(&data).arg(format!("--jobs={jobs}")).args(self.known());
-        search.args(iterations.or((!is_campaign).then_some(runs)).map(|runs| format!("--runs={runs}")));
+        search.args(iterations.or((!is_campaign).then_some(budget.runs)).map(|runs| format!("--runs={runs}")));
         search.args(seed.or((!is_campaign).then_some(1)).map(|seed| format!("--seed={seed}")));
-        if let Some(time) = time {
-            search.arg("--time").arg(time).stderr(Stdio::inherit());
-        }
+        // Who asks for a number of runs at the command line wants them all.
+        let time = time.or(iterations.is_none().then(|| format!("{}s", budget.time.as_secs().max(1)).into()));
+        search.args(time.into_iter().flat_map(|time| ["--time".into(), time]));
         if let Some(scenario) = &self.scenario {
             search.arg("--scenario-file").arg(self.write("faults.toml", scenario)?);
         }
         let ended = self.finish(&mut search)?;
-        let summary = self.summary(&ended.text);
+        let mut summary = self.summary(&ended.text);
+        if ended.code == Some(0) {
+            hints::unused_reports(&ended.text).map_or(Ok(()), Err)?;
+            if fs::read_to_string(&cluster).is_ok_and(|it| it.contains("\nfunctions = false")) {
+                summary = format!("{summary}\n{NO_RACES}");
+            }
+        }
         match ended.code {
             Some(0) if is_campaign || summary.contains("little was tested") => self.tell(&summary),
             Some(0) => println!("{summary}"),
@@ -99,6 +126,7 @@ impl<'a> Search<'a> {
         let lines = printed.lines().filter(|line| !line.starts_with("Next, to "));
         // A Rust test has assertions, and need not state properties.
         let lines = lines.filter(|line| !line.ends_with("saw no data: property (no process reached one)"));
+        let lines = lines.filter(|line| !line.contains(reports::USED));
         let scenario = self.scenario.as_deref().unwrap_or_default();
         lines.filter_map(|line| fault::reworded(line, scenario)).collect::<Vec<_>>().join("\n")
     }
@@ -109,6 +137,14 @@ impl<'a> Search<'a> {
         let (name, closer) = (self.shown(file), self.commands(&copy, cluster));
         match ended.code {
             Some(0) => println!("{name} no longer fails"),
+            Some(VIOLATION) if !failure_files(&self.work.join(OTHERS))?.is_empty() => {
+                let others = self.work.join(OTHERS);
+                for other in failure_files(&others)? {
+                    self.finish(self.vopr("minimize", cluster).arg(other).args(["--time=30s", "--jobs=1"]))?;
+                }
+                let found = self.new_failure(&others, (cluster, cluster), &ended.text)?;
+                return Err(format!("the saved failure {name} no longer shows, but leads to another one\n{found}"));
+            }
             Some(VIOLATION) => {
                 let story = self.story(&copy, cluster)?.unwrap_or(ended.text);
                 let known = "If its bug is listed as known, remove the file until the bug is fixed.";
@@ -133,6 +169,7 @@ impl<'a> Search<'a> {
         let bytes = fs::create_dir_all(&folder).and_then(|()| fs::read(file));
         bytes.and_then(|bytes| fs::write(&copy, bytes)).map_err(cannot("copy", file))?;
         let mut repro = self.vopr("repro", cluster);
+        repro.arg("--output-dir").arg(self.without_failures(OTHERS)?);
         repro.arg(&copy).args(["--renew", "--other-seeds", SIMILAR_RUNS]).args(self.known());
         Ok((self.finish(&mut repro)?, copy))
     }
@@ -182,7 +219,7 @@ impl<'a> Search<'a> {
     fn with_edges(&self) -> Result<Option<PathBuf>, String> {
         self.tell("the campaign builds the test with edges");
         match edges::build(&self.program, self.work.parent().unwrap_or(&self.work)) {
-            Ok(program) => self.write_cluster("edges.toml", &program).map(Some),
+            Ok(program) => self.write_cluster("edges.toml", &program, Keys::default()).map(Some),
             Err(why) => {
                 self.tell(&format!("the campaign goes on without edges, since {why}"));
                 Ok(None)
@@ -190,31 +227,40 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// The cluster file for a short search, unless the test has set the key itself. Nearly all functions of a debug
-    /// build are those of its runtime. They would take most of the few runs, and make each much slower.
-    fn without_functions(&self, plain: &Path) -> Result<Option<PathBuf>, String> {
-        let text = fs::read_to_string(plain).map_err(cannot("read", plain))?;
-        let is_set = text.lines().any(|line| line.starts_with("functions = "));
-        (!is_set).then(|| self.write("search.toml", &(text + "functions = false\n"))).transpose()
+    /// The cluster file for a short search. Nearly all functions of a debug build are those of its runtime. They would
+    /// take most of the few runs, and make each much slower.
+    fn without_functions(&self) -> Result<PathBuf, String> {
+        let mut keys = Keys::default();
+        keys.set("functions", false);
+        self.write_cluster("search.toml", &self.program.path, keys)
     }
 
     /// A short search begins anew, so that it is the same each time. A campaign goes on from the last one.
     fn data_directory(&self, is_campaign: bool) -> Result<PathBuf, String> {
-        let data = self.work.join(if is_campaign { "campaign" } else { "search" });
+        let data = self.without_failures(if is_campaign { "campaign" } else { "search" })?;
         if !is_campaign && data.exists() {
             fs::remove_dir_all(&data).map_err(cannot("remove", &data))?;
-        }
-        for file in failure_files(&data)? {
-            fs::remove_file(&file).map_err(cannot("remove", &file))?;
         }
         Ok(data)
     }
 
-    fn write_cluster(&self, name: &str, program: &Path) -> Result<PathBuf, String> {
+    fn without_failures(&self, folder: &str) -> Result<PathBuf, String> {
+        let folder = self.work.join(folder);
+        for file in failure_files(&folder)? {
+            fs::remove_file(&file).map_err(cannot("remove", &file))?;
+        }
+        Ok(folder)
+    }
+
+    fn write_cluster(&self, name: &str, program: &Path, mut keys: Keys) -> Result<PathBuf, String> {
+        keys.set("date", "today");
+        if let Some(path) = library_path() {
+            keys.set("environment.\"LD_LIBRARY_PATH\"", path);
+        }
         // With a relative path, a run is the same wherever the project is.
         let path = program.strip_prefix(&self.program.profile).map_or(program.into(), |it| Path::new("../..").join(it));
         let start: Vec<_> = [path.to_string_lossy().into()].into_iter().chain(self.program.arguments()).collect();
-        self.write(name, &(self.cluster_file)(&start))
+        self.write(name, &(self.cluster_file)(&start, keys))
     }
 
     fn write(&self, name: &str, text: &str) -> Result<PathBuf, String> {
@@ -229,30 +275,46 @@ impl<'a> Search<'a> {
 
     fn vopr(&self, command: &str, cluster: &Path) -> Command {
         let mut vopr = Command::new(&self.vopr);
-        vopr.args([command, "--color=never", "--system"]).arg(cluster).stdin(Stdio::null());
+        vopr.args([command, "--color=never", "--system"]).arg(cluster);
         vopr
     }
 
     fn finish(&self, command: &mut Command) -> Result<Ended, String> {
-        let output = command.output().map_err(cannot("start", &self.vopr))?;
-        let [result, errors] = [&output.stdout, &output.stderr].map(|bytes| String::from_utf8_lossy(bytes));
-        // Beside a result, the standard error has only the progress.
-        let text = match output.status.code() {
-            Some(0 | VIOLATION) if !result.is_empty() => result.into(),
-            Some(_) => format!("{result}{errors}"),
-            None => format!("{result}{errors}vopr has ended with {}", output.status),
-        };
-        Ok(Ended { code: output.status.code(), text: text.trim_end().into() })
+        let test = &self.program.test;
+        program::finish(command, |line| tell(test, line))
     }
 
     fn shown(&self, file: &Path) -> String {
         file.strip_prefix(&self.program.package).unwrap_or(file).display().to_string()
     }
 
-    /// The test runner would hide what `eprintln!` prints in a test that passes.
     fn tell(&self, text: &str) {
-        let _ = writeln!(io::stderr().lock(), "vopr, in {}: {text}", self.program.test);
+        tell(&self.program.test, text);
     }
+}
+
+/// The test runner would hide what `eprintln!` prints in a test that passes.
+fn tell(test: &str, words: &str) {
+    let _ = writeln!(io::stderr().lock(), "vopr, in {test}: {words}");
+}
+
+/// Waits until no other process holds the folder.
+fn lock(folder: &Path) -> io::Result<File> {
+    let file = fs::create_dir_all(folder).and_then(|()| File::create(folder.join("lock")))?;
+    // `File::lock` needs Rust 1.89.
+    #[cfg(unix)]
+    {
+        const EXCLUSIVE: i32 = 2;
+        #[allow(unsafe_code)]
+        unsafe extern "C" {
+            // Safe, since it takes only numbers.
+            safe fn flock(descriptor: i32, operation: i32) -> i32;
+        }
+        if flock(std::os::fd::AsRawFd::as_raw_fd(&file), EXCLUSIVE) != 0 {
+            return Err(io::Error::last_os_error());
+        }
+    }
+    Ok(file)
 }
 
 fn number(name: &str) -> Result<Option<u64>, String> {
@@ -272,8 +334,4 @@ fn failure_files(folder: &Path) -> Result<Vec<PathBuf>, String> {
     files.retain(|file| file.extension().is_some_and(|extension| extension == "kmb"));
     files.sort();
     Ok(files)
-}
-
-fn cannot(verb: &str, path: &Path) -> impl FnOnce(io::Error) -> String {
-    move |error| format!("cannot {verb} {}: {error}", path.display())
 }

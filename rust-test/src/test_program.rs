@@ -5,12 +5,17 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::{env, fs, thread};
 
+use crate::cargo::Cargo;
+
 pub(crate) struct TestProgram {
     /// The name of the test, with its modules.
     pub test: String,
     pub path: PathBuf,
     /// The name of its crate.
     pub name: String,
+    pub cargo: Cargo,
+    /// The folder of Cargo's intermediate files, such as `target`.
+    pub build_folder: PathBuf,
     /// The folder of Cargo's profile, such as `target/debug`.
     pub profile: PathBuf,
     /// The folder of the package.
@@ -28,10 +33,14 @@ impl TestProgram {
         }
         let file = path.file_name().unwrap_or_default().to_string_lossy();
         let name = file.rsplit_once('-').map_or(&*file, |(name, _)| name).into();
-        let profile = profile_of(&path).into();
         let package = env::var_os("CARGO_MANIFEST_DIR").map_or_else(env::current_dir, |folder| Ok(folder.into()));
         let package = package.map_err(|error| format!("the package's folder cannot be found: {error}"))?;
-        Ok(TestProgram { test, path, name, profile, package })
+        let cargo = Cargo::parent();
+        // A program that was copied elsewhere keeps its data beside it.
+        let build_folder = cargo.build_folder(&package).filter(|folder| path.starts_with(folder));
+        let build_folder = build_folder.unwrap_or_else(|| path.parent().unwrap_or(&path).into());
+        let profile = profile_of(&path, &build_folder);
+        Ok(TestProgram { test, path, name, cargo, build_folder, profile, package })
     }
 
     /// The arguments with which the program runs this test alone, and prints little else.
@@ -39,44 +48,42 @@ impl TestProgram {
         ["--exact", &self.test, "--include-ignored", "--nocapture", "--quiet", "--test-threads=1"].map(String::from)
     }
 
-    /// The options of `cargo test` that build this program.
+    /// The options of `cargo test` that build this program, in the folder in which Cargo was started.
     pub fn cargo_options(&self) -> Vec<String> {
-        let mut options: Vec<_> = env::var("CARGO_PKG_NAME").into_iter().flat_map(|it| ["-p".into(), it]).collect();
+        let mut options = self.cargo.selection();
         // The compiler lists the sources of a program beside it.
         options.extend(target(&fs::read_to_string(self.path.with_extension("d")).unwrap_or_default(), &self.name));
-        match &*self.profile.file_name().unwrap_or_default().to_string_lossy() {
-            "debug" => {}
-            profile => options.extend(["--profile".into(), profile.into()]),
-        }
-        options.extend(self.triple().into_iter().flat_map(|triple| ["--target".into(), triple.into()]));
-        options.extend(features(&parent_command()));
+        let folders = self.profile.strip_prefix(&self.build_folder).into_iter().flat_map(|it| it.iter().rev());
+        let named = ["--profile", "--target"].into_iter().zip(folders).filter(|(_, name)| *name != "debug");
+        options.extend(named.flat_map(|(option, name)| [option.into(), name.to_string_lossy().into()]));
         options
-    }
-
-    fn triple(&self) -> Option<&str> {
-        self.profile.parent()?.file_name()?.to_str().filter(|name| name.starts_with("x86_64-unknown-linux-"))
-    }
-
-    /// The folder of Cargo's intermediate files, such as `target`.
-    pub fn build_folder(&self) -> &Path {
-        self.profile.ancestors().nth(1 + usize::from(self.triple().is_some())).unwrap_or(&self.profile)
     }
 
     /// The command that runs this test again.
     pub fn command(&self) -> String {
         let is_ignored = env::args_os().any(|it| it == "--ignored" || it == "--include-ignored");
-        let options: Vec<_> = self.cargo_options().iter().map(quoted).collect();
+        let package = env::var("CARGO_PKG_NAME").ok().filter(|_| self.cargo.selection().is_empty());
+        let options = package.into_iter().flat_map(|name| ["-p".into(), name]).chain(self.cargo_options());
         let more = if is_ignored { " --include-ignored" } else { "" };
-        format!("cargo test {} -- --exact {}{more}", options.join(" "), self.test)
+        format!("cargo test {} -- --exact {}{more}", options.map(quoted).collect::<Vec<_>>().join(" "), self.test)
     }
 }
 
-/// Cargo puts a test program into `PROFILE/build/PACKAGE/HASH/out`. Before Rust 1.100, which a product may pin, it put
-/// it into `PROFILE/deps`.
-fn profile_of(program: &Path) -> &Path {
-    let folder = program.parent().unwrap_or(program);
-    let below = if folder.ends_with("out") { 4 } else { usize::from(folder.ends_with("deps")) };
-    folder.ancestors().nth(below).unwrap_or(folder)
+/// The first folder below that of the build, or below that of a target's triple there.
+fn profile_of(program: &Path, build_folder: &Path) -> PathBuf {
+    let mut below = program.parent().and_then(|it| it.strip_prefix(build_folder).ok()).into_iter().flatten().peekable();
+    let triple = below.next_if(|name| name.to_string_lossy().starts_with("x86_64-"));
+    build_folder.iter().chain(triple).chain(below.next()).collect()
+}
+
+/// The folders of `LD_LIBRARY_PATH` from which this process has libraries, such as those that build scripts have made.
+pub(crate) fn library_path() -> Option<String> {
+    let (maps, folders) = (fs::read_to_string("/proc/self/maps").ok()?, env::var_os("LD_LIBRARY_PATH")?);
+    let files = maps.lines().filter_map(|line| Some(Path::new(&line[line.find('/')?..])));
+    let libraries: Vec<_> = files.filter(|file| env::current_exe().is_ok_and(|own| own != *file)).collect();
+    let folders = env::split_paths(&folders).filter_map(|folder| folder.canonicalize().ok());
+    let used = folders.filter(|folder| libraries.iter().any(|file| file.parent() == Some(folder)));
+    env::join_paths(used).ok()?.into_string().ok().filter(|path| !path.is_empty())
 }
 
 /// A word as a shell needs it.
@@ -111,28 +118,6 @@ fn target(sources: &str, name: &str) -> Vec<String> {
     if parts[0] == "lib" { vec!["--lib".into()] } else { vec![kind.unwrap_or("--test").into(), name.into()] }
 }
 
-/// The words with which Cargo or nextest was started. Nothing else tells a test the features of its package.
-fn parent_command() -> Vec<String> {
-    let status = fs::read_to_string("/proc/self/status").unwrap_or_default();
-    let parent = status.lines().find_map(|line| line.strip_prefix("PPid:")).unwrap_or_default().trim();
-    let command = fs::read_to_string(format!("/proc/{parent}/cmdline")).unwrap_or_default();
-    let words: Vec<String> = command.split('\0').map(String::from).collect();
-    if words[0].rsplit('/').next().is_some_and(|name| name.starts_with("cargo")) { words } else { Vec::new() }
-}
-
-fn features(command: &[String]) -> Vec<String> {
-    let (mut words, mut kept) = (command.iter().take_while(|word| *word != "--"), Vec::new());
-    while let Some(word) = words.next() {
-        if ["--features", "-F"].contains(&&**word) {
-            kept.extend([word].into_iter().chain(words.next()).cloned());
-        } else if ["--features=", "-F", "--all-features", "--no-default-features"].iter().any(|it| word.starts_with(it))
-        {
-            kept.push(word.clone());
-        }
-    }
-    kept
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -151,17 +136,15 @@ mod tests {
     }
 
     #[test]
-    fn the_profile_is_found_in_both_layouts_of_cargo() {
-        for program in ["/t/debug/build/store/1f/out/store-1f", "/t/debug/deps/store-1f", "/t/debug/store-1f"] {
-            assert_eq!(profile_of(Path::new(program)), Path::new("/t/debug"));
+    fn the_profile_is_found_in_any_layout_of_cargo() {
+        for (program, profile) in [
+            ("/t/debug/build/store/1f/out/store-1f", "/t/debug"),
+            ("/t/debug/deps/store-1f", "/t/debug"),
+            ("/t/x86_64-unknown-linux-gnu/release/deps/store-1f", "/t/x86_64-unknown-linux-gnu/release"),
+            ("/t/store-1f", "/t"),
+        ] {
+            assert_eq!(profile_of(Path::new(program), Path::new("/t")), Path::new(profile));
         }
-    }
-
-    #[test]
-    fn only_the_features_of_a_command_are_kept() {
-        let command = "cargo test -F a --lib --features=b --no-default-features name -- --all-features";
-        let kept = features(&command.split(' ').map(String::from).collect::<Vec<_>>());
-        assert_eq!(kept.join(" "), "-F a --features=b --no-default-features");
     }
 
     #[test]

@@ -64,6 +64,8 @@ pub struct Roster {
     pub has_replicas: bool,
     /// Whether a node may return at a new address.
     pub has_new_addresses: bool,
+    /// The second at which its wall clocks begin; 0 for the default.
+    pub date: u64,
     /// Whether its workload may move on to new keys.
     pub has_new_keys: bool,
     /// Whether the length of its faults has no limit, so that a connection may stay silent for good.

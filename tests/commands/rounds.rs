@@ -168,7 +168,7 @@ fn any_bytes_of_a_round_make_a_valid_case_that_never_changes() {
         let json = serde_json::to_string(&case).unwrap();
         assert_eq!(serde_json::from_str::<Case>(&json).unwrap(), case);
         // Settings of servers, which are off for a library.
-        hash.update(json.replace(",\"overlaps\":false", "").replace(",\"new_keys\":false", "").as_bytes());
+        hash.update(json.replace(",\"new_keys\":false,\"overlaps\":false,\"date\":0", "").as_bytes());
     }
     expect_test::expect!["b3827e26"].assert_eq(&format!("{:08x}", hash.finalize()));
 }

@@ -15,7 +15,7 @@ use crate::line::Line;
 use crate::suites::{Suites, build, kimberlite, share};
 use crate::{defaults, divide, help, man_pages, spellings, system_option};
 use engine::base::error::Error;
-use engine::base::{exit, files, project, terminal, text};
+use engine::base::{exit, files, project, system_file, terminal, text};
 use engine::process::subprocess::exit_code_here;
 use engine::systems::{self, SystemEntry};
 use sim::System;
@@ -228,7 +228,11 @@ fn prepare(command: clap::Command, words: &[OsString], is_own: bool) -> Result<C
     };
     share::receive(&line.name);
     let option = line.get::<OsString>("system").filter(|_| line.has("system") && share::own().is_none());
-    let chosen = option.or_else(|| Some(project::system_variable()?.into())).map(system_option::take);
+    let option = match option.or_else(|| Some(project::system_variable()?.into())) {
+        None if system_file::named().is_none() => crate::rust_test::cluster_file(&line)?.map(Into::into),
+        option => option,
+    };
+    let chosen = option.map(system_option::take);
     // These have to work beside a `vopr.toml` with a mistake. Workers are told everything by their parents.
     if line.is(&["new", "init", "completions", "man"]) || line.name.starts_with("worker-") {
         return Ok(ControlFlow::Continue(command));

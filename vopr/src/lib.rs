@@ -82,6 +82,8 @@ mod offered;
 #[cfg(not(fuzzing))]
 mod reports;
 #[cfg(not(fuzzing))]
+mod rust_test;
+#[cfg(not(fuzzing))]
 mod spellings;
 #[cfg(not(fuzzing))]
 mod suites;

@@ -59,6 +59,7 @@ impl Job {
             // A scenario file may count on its keys.
             case.servers.new_keys = roster.has_new_keys && scenario.file.is_none();
             case.servers.overlaps = !roster.commands.is_empty();
+            case.servers.date = roster.date as u32;
         }
         Job {
             case,

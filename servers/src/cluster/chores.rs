@@ -98,6 +98,7 @@ impl Servers {
         for (_, order) in orders {
             self.obey(env, order)?;
         }
+        self.follow_script(env)?;
         self.notice_heal(env);
         let held = site.run().lasting.held_restarts;
         if held.has(self.id) && !stays_dead(env) {
@@ -110,6 +111,11 @@ impl Servers {
             self.perform(env, chore)?;
         }
         Ok(())
+    }
+
+    fn follow_script(&mut self, env: &mut World<'_>) -> Result<(), String> {
+        let crashed = self.node.take_scripted_crash().map(|disk| self.replace_node(env, disk));
+        if self.node.follow_script() || crashed.is_some() { self.start_servers(env) } else { Ok(()) }
     }
 
     /// Reacts once to the end of the faults.
@@ -233,6 +239,9 @@ impl Servers {
     }
 
     pub(super) fn command_ended(&mut self, env: &mut World<'_>, purpose: Purpose, ended: &Ended) {
+        if matches!(purpose, Purpose::Test | Purpose::Final) {
+            self.check_recorded(env, ended, purpose == Purpose::Final || self.site.cluster.keys.final_check.is_none());
+        }
         match purpose {
             Purpose::Leader if ended.has_succeeded() => {
                 self.site.run().leader.read(&ended.printed, self.node.place.nodes);

@@ -23,7 +23,8 @@ use sim::{ActionKind, Case, Config, Property, ReplicaId, ReplicaSet, Request, Ta
 use super::backups::Backups;
 use super::composer::Composer;
 use super::damage::Damage;
-use super::file::{Cluster, DryRun, PowerLoss};
+use super::decoder::Decoder;
+use super::file::{Cluster, Date, DryRun, PowerLoss};
 use super::last_words::LastWords;
 use super::leader::Leader;
 use super::node::{Event, Node};
@@ -56,6 +57,7 @@ pub(super) struct Site {
     pub calls: Option<RefCell<Vec<(ReplicaId, Time, Returned)>>>,
     pub inspection: Inspection,
     pub shared: Shared,
+    pub decoder: RefCell<Decoder>,
     originals: RefCell<Originals>,
     /// The machines that the set-up has left, until the world starts them, or why it has failed; `None` before the set-up.
     ready: RefCell<Option<Result<Machines, String>>>,
@@ -177,6 +179,7 @@ impl Site {
             calls,
             inspection,
             shared,
+            decoder: RefCell::default(),
             originals,
             ready,
             run,
@@ -345,6 +348,8 @@ impl Deployment for Site {
         let (cluster, machines) = (self.cluster, config.cluster.replicas);
         let nodes = cluster.nodes_among(machines);
         let (has_kills, only_kills) = (case.servers.kills, case.servers.only_kills);
+        let has_own_date = self.is_trial || matches!(cluster.keys.date, Some(Date::Fixed(_)));
+        self.shared.date.set(if has_own_date { cluster.roster.date } else { case.servers.date.into() });
         let speed = Time::from(self.speed_of(case));
         let mut run = Run { seed: case.seed, machines, speed, has_kills, only_kills, ..Run::default() };
         run.nodes = nodes.clone().unwrap_or(1);
@@ -472,7 +477,9 @@ impl Deployment for Site {
 
     fn may_lose(&self, away: ReplicaSet) -> bool {
         let run = self.run();
-        let can_judge = run.has_phases || self.cluster.keys.has_clients();
+        // A test with faults of its own may take another node away at any time.
+        let has_script = self.dry_run(&run).is_some_and(|it| it.has_script);
+        let can_judge = !has_script && (run.has_phases || self.cluster.keys.has_clients());
         // A new member may listen long before it votes.
         let has_voters = !run.operator.is_rebuilt || self.cluster.roster.has_health_check;
         let is_whole = has_voters && run.operator.is_idle() && run.damage.hit.without(away).is_empty();

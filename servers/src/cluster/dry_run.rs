@@ -103,6 +103,7 @@ fn do_dry_run(cluster: &'static Cluster, end: Option<SetupEnd>) -> Result<DryRun
         startup: begin,
         has_passed,
         has_cues: seen.has_cues,
+        has_script: seen.has_script,
         work,
         duration: ended.saturating_sub(origin),
         traffic: requests.flat_map(|&(at, sent)| [(at - origin, sent), (seen.replies[&sent] - origin, sent)]).collect(),

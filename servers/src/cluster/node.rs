@@ -14,8 +14,9 @@ use super::client::{Client, Said};
 use super::ending::{Printed, Report};
 use super::exchange::Exchange;
 use super::failures;
-use super::file::{ANTITHESIS_VARIABLE, Cluster, Command, Place, Work};
+use super::file::{ANTITHESIS_VARIABLE, Cluster, Command, Place, PowerLoss, Work};
 use super::maelstrom::{Endpoint, Routed};
+use super::script::Orders;
 use super::shared::Shared;
 use super::signals::{self, SHARED_OUTPUT, Signal};
 use super::statements::Statement;
@@ -31,6 +32,9 @@ use crate::root::names_of;
 const LEAD: Time = 1_001;
 /// The errors of further threads of a process are dropped, unless no call has failed before them.
 const THREAD_ERRORS_MAX: usize = 64;
+
+/// A process says by such a line that it is set up wrongly, which is no bug of the system.
+const MISTAKE: &str = "vopr mistake ";
 
 /// A message between machines.
 #[derive(Clone)]
@@ -219,6 +223,9 @@ pub(super) struct Node {
     calls: LastCalls,
     /// The nodes whose answers may be errors, since they are down or have just seen a call fail.
     pub troubled: ReplicaSet,
+    /// The orders of the test that it has last followed, and the messages that wait by them, each with its source.
+    followed: Orders,
+    held: Vec<(u8, Message)>,
 }
 
 impl Disk {
@@ -261,7 +268,8 @@ impl Node {
         machine.races().rules.is_of_test = place.id == place.nodes;
         machine.function_entries().survey.clone_from(&shared.survey);
         let port = machine.step_port();
-        (port.is_open, (port.notes, port.sdk.drawn)) = (has_phases, memory);
+        (port.is_open, (port.notes[0], port.sdk.drawn)) = (has_phases, memory);
+        let followed = shared.services.borrow().script.of(place.id);
         // Numbers from before a crash are not used again.
         let counter = seed >> 40 << 24;
         let processes = BTreeMap::new();
@@ -286,6 +294,8 @@ impl Node {
             work: Work::default(),
             calls: LastCalls::default(),
             troubled: ReplicaSet::default(),
+            followed,
+            held: Vec::new(),
         }
     }
 
@@ -293,7 +303,7 @@ impl Node {
     pub(super) fn copy(&self) -> Result<Node, String> {
         let (machine, processes, offsets) = (self.machine.snapshot()?, self.processes.clone(), self.offsets.clone());
         let (shared, endpoint, bereaved) = (self.shared.clone(), self.endpoint.clone(), self.bereaved.clone());
-        Ok(Node { shared, machine, processes, offsets, endpoint, bereaved, ..*self })
+        Ok(Node { shared, machine, processes, offsets, endpoint, bereaved, held: self.held.clone(), ..*self })
     }
 
     /// The machine stops, with a power failure or with a kill of all its processes.
@@ -301,9 +311,33 @@ impl Node {
         if !self.is_prepared {
             return Disk::new(self.cluster, self.place, self.version);
         }
-        let port = std::mem::take(self.machine.step_port());
+        let port = self.machine.step_port();
+        let memory = (std::mem::take(&mut port.notes[0]), std::mem::take(&mut port.sdk.drawn));
         let files = if loses_power { self.machine.crash() } else { self.machine.kill_all() };
-        Disk { files, version: self.version, is_prepared: true, memory: (port.notes, port.sdk.drawn) }
+        Disk { files, version: self.version, is_prepared: true, memory }
+    }
+
+    fn orders(&self) -> Orders {
+        self.shared.services.borrow().script.of(self.place.id)
+    }
+
+    /// If the test has crashed this machine: its disk, from which another node has to take the place of this one.
+    pub(super) fn take_scripted_crash(&mut self) -> Option<Disk> {
+        (self.orders().crashes != self.followed.crashes).then(|| {
+            let blank = Disk::new(self.cluster, self.place, Version::Halted);
+            let blank = Node::new(&self.shared, (self.place, self.machines), blank, 0);
+            std::mem::replace(self, blank).crash(self.cluster.keys.power_loss != PowerLoss::None)
+        })
+    }
+
+    /// Receives the messages that the test has released. Returns whether the test has restarted this machine.
+    pub(super) fn follow_script(&mut self) -> bool {
+        let orders = self.orders();
+        let before = std::mem::replace(&mut self.followed, orders);
+        if before != orders {
+            std::mem::take(&mut self.held).into_iter().for_each(|(source, message)| self.receive(source, message));
+        }
+        before.is_down && !orders.is_down
     }
 
     pub(super) fn set_clocks(&mut self, monotonic: Time, wall: Time) {
@@ -321,7 +355,7 @@ impl Node {
         if id >= nodes || self.version == Version::Removed {
             self.is_prepared = id >= nodes;
             return Ok(());
-        } else if self.version == Version::Halted {
+        } else if self.version == Version::Halted || self.orders().is_down {
             return Ok(());
         }
         if !self.is_prepared {
@@ -389,6 +423,7 @@ impl Node {
             self.machine.kill(last);
         }
         self.begin_work();
+        self.shared.services.borrow_mut().script.end();
         let started = self.start(command, self.place, Job::Command(purpose))?;
         self.test = keys.is_test.then_some(started);
         Ok(())
@@ -456,6 +491,11 @@ impl Node {
     /// The node's own process and its sidecars.
     pub(super) fn servers(&self) -> Vec<Id> {
         self.processes.iter().filter(|(_, it)| matches!(it.job, Job::Server(_))).map(|(id, _)| *id).collect()
+    }
+
+    /// All commands that run, such as the test.
+    pub(super) fn commands(&self) -> Vec<Id> {
+        self.processes.keys().copied().collect()
     }
 
     fn kill(&mut self, is_wanted: impl Fn(&Job) -> bool) {
@@ -619,7 +659,11 @@ impl Node {
     }
 
     pub(super) fn receive(&mut self, source: u8, message: Message) {
+        let orders = self.orders();
         match message {
+            _ if orders.loses(source) => {}
+            // A released message must not be overtaken.
+            _ if orders.holds(source) || self.followed.holds(source) => self.held.push((source, message)),
             Message::Packet(packet) => {
                 self.received += u64::from(packet.is_traffic() && packet.source.ip() != packet.target.ip());
                 self.work.receive(source, &packet);
@@ -645,7 +689,10 @@ impl Node {
             self.tell(&line);
         }
         let earlier = events.len();
-        let effects = self.machine.run_threads_to_change()?;
+        self.swap_shared_notes();
+        let effects = self.machine.run_threads_to_change();
+        self.swap_shared_notes();
+        let effects = effects?;
         let mut has_more = self.machine.is_midway();
         self.take_calls(events);
         if effects.iter().any(|effect| matches!(effect, Effect::Wrote)) {
@@ -679,6 +726,27 @@ impl Node {
         Ok(has_more)
     }
 
+    /// Only one machine runs at a time, and it borrows the notes of all.
+    fn swap_shared_notes(&mut self) {
+        std::mem::swap(&mut self.machine.step_port().notes[1], &mut self.shared.services.borrow_mut().notes);
+    }
+
+    /// Takes in a line by which a process records its history, orders a fault or names a mistake. Returns whether it is one.
+    fn is_request(&self, id: Id, line: &str, events: &mut Vec<Event>) -> Result<bool, String> {
+        let services = &mut *self.shared.services.borrow_mut();
+        if let Some(mistake) = line.strip_prefix(MISTAKE) {
+            return Err(mistake.replace("; hint: ", "\nhint: "));
+        } else if let Some(words) = services.script.read(line, self.cluster, self.place.nodes) {
+            events.extend([Event::Remark(format!("vopr: {}", words?)), Event::Signal(Signal::Scripted)]);
+        } else if let Some(words) = services.recorded.read(id, line) {
+            self.cluster.keys.history.as_ref().ok_or("a process records a history, but the file has no `history`")?;
+            events.push(Event::Remark(format!("test: {}", words?)));
+        } else {
+            return Ok(false);
+        }
+        Ok(true)
+    }
+
     /// Returns whether a process has got new input.
     fn printed(
         &mut self,
@@ -688,6 +756,9 @@ impl Node {
         unmasked: Option<String>,
         events: &mut Vec<Event>,
     ) -> Result<bool, String> {
+        if line.starts_with("vopr ") && self.is_request(id, &line, events)? {
+            return Ok(false);
+        }
         let follows_failed_call = self.has_call_failed();
         // A process that was killed may leave a part of a line.
         let Some(process) = self.processes.get_mut(&id) else { return Ok(false) };
@@ -798,6 +869,9 @@ impl Node {
             if self.cluster.keys.expected_errors.is_none() && ended.failures(self.now).iter().all(is_hit) {
                 ended.how = how;
             }
+        }
+        if is_check && self.shared.services.borrow_mut().script.end() {
+            events.push(Event::Signal(Signal::Scripted));
         }
         events.push(match job {
             Job::Command(Purpose::Prepare(position)) if ended.has_succeeded() => {

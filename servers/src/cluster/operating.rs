@@ -170,7 +170,11 @@ impl Servers {
     }
 
     fn empty_disk(&mut self, env: &mut World<'_>) {
-        let disk = Disk::new(self.site.cluster, self.node.place, Version::Removed);
+        self.replace_node(env, Disk::new(self.site.cluster, self.node.place, Version::Removed));
+    }
+
+    /// The machine boots from this disk, although the world has not crashed it.
+    pub(super) fn replace_node(&mut self, env: &mut World<'_>, disk: Disk) {
         self.node = reboot(env, &self.site, self.id, Some(disk));
         self.syncs.clear();
         self.terminating.clear();

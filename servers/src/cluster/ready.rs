@@ -44,8 +44,8 @@ impl Ready {
     }
 }
 
-/// The numbers of nodes and of machines, how the set-up ends, and its seed.
-type Kind = ((u8, u8), Option<SetupEnd>, u8);
+/// The numbers of nodes and of machines, how the set-up ends, its seed and its date.
+type Kind = ((u8, u8), Option<SetupEnd>, u8, u64);
 
 /// A server that draws a number at its start would draw the same one in all runs, so set-ups have this many seeds.
 const SEEDS: u8 = 4;
@@ -73,7 +73,7 @@ impl Originals {
 
     /// A ready cluster for one run. If there is no copy yet, the run gets the processes of the set-up itself.
     pub(super) fn next(&mut self, shared: &Shared, size: (u8, u8), keeps_calls: bool) -> Result<Ready, String> {
-        let kind = (size, shared.setup_end.get(), shared.setup_seed.get());
+        let kind = (size, shared.setup_end.get(), shared.setup_seed.get(), shared.date.get());
         if let Some(place) = self.kept.iter().position(|(own, _)| *own == kind) {
             let (_, mut original) = self.kept.remove(place);
             original.machines.values_mut().for_each(|(node, _)| node.machine.renew_breakpoints());
@@ -92,7 +92,7 @@ impl Originals {
     pub(super) fn set_up(&mut self, shared: &Shared, size: (u8, u8), keeps_calls: bool) -> Result<Setup, String> {
         shared.services.take();
         let setup = Setup::run(shared, size.0, size.1, keeps_calls)?;
-        let kind = (size, shared.setup_end.get(), shared.setup_seed.get());
+        let kind = (size, shared.setup_end.get(), shared.setup_seed.get(), shared.date.get());
         self.kept.retain(|(own, _)| *own != kind);
         let mut surplus =
             (self.kept.iter().filter(|(own, _)| own.2 == kind.2).count() + 1).saturating_sub(Self::KEPT_MAX);

@@ -15,7 +15,7 @@ use sim::observers::coverage::Signal;
 use sim::protocol::observation::Fault;
 use sim::recovery::phase::RunPhase;
 use sim::world::deployment::{Visit, WAKE};
-use sim::world::recovery::moment;
+use sim::world::recovery::{moment, renew_deadline};
 use sim::world::stepping::steered_steps;
 use sim::world::traffic::{answered_in_setup, exercised, label_packet, timing};
 use sim::{
@@ -31,7 +31,7 @@ use super::invariants::{
 };
 use super::node::{Disk, Event, Message, Node, Version};
 use super::recovery::members::Presence;
-use super::shared::{BOOTED, EPOCH};
+use super::shared::BOOTED;
 use super::{inspection, signals, wire};
 use crate::kernel::{Effect, Id};
 use crate::model::files::Sync;
@@ -259,7 +259,7 @@ impl System for Servers {
 
     fn visit(&mut self, visit: Visit) {
         if visit == Visit::Pause {
-            inspection::show_processes(&self.site.inspection, &self.node.machine, self.id, &self.node.servers());
+            inspection::show_processes(&self.site.inspection, &self.node.machine, self.id, &self.node.commands());
         } else if visit == Visit::Stall {
             self.note_waits();
         } else {
@@ -353,7 +353,8 @@ impl Servers {
     pub(super) fn set_clocks(&mut self, env: &World<'_>) {
         let now = self.now(env);
         // How far the wall clock is ahead of the monotonic one does not depend on the speed.
-        self.node.set_clocks(now, EPOCH + now + env.wall_clock() - (BOOTED + clock::EPOCH + env.monotonic()));
+        let epoch = self.site.shared.epoch();
+        self.node.set_clocks(now, epoch + now + env.wall_clock() - (BOOTED + clock::EPOCH + env.monotonic()));
     }
 
     /// Whether a request reaches a client or a node. If not, it has certainly failed.
@@ -436,8 +437,13 @@ impl Servers {
             self.deferred
                 .extend(events.extract_if(.., |it| matches!(it, Event::ServerEnded(..) | Event::CommandEnded(..))));
         }
-        let mut labels =
-            if self.site.is_recorded.get() { wire::labels(&self.node.machine, &events) } else { BTreeMap::new() };
+        let mut decode = |port, bytes: &[u8]| self.site.decoder.borrow_mut().decode(self.site.cluster, port, bytes);
+        let mut labels = self
+            .site
+            .is_recorded
+            .get()
+            .then(|| wire::labels((&self.node.machine, &mut decode), &events))
+            .unwrap_or_default();
         for (place, event) in events.into_iter().enumerate() {
             if let Some(label) = labels.remove(&place) {
                 label_packet(env, label);
@@ -480,6 +486,11 @@ impl Servers {
                 }
             }
             Event::Signal(signals::Signal::StopFaults(span)) => self.stop_faults(env, span),
+            Event::Signal(signals::Signal::Scripted) => {
+                // The system cannot recover from a fault that the test has only just ordered or ended.
+                renew_deadline(env);
+                env.wake_all();
+            }
             Event::Signal(_) => {}
             Event::Call(server, news) => self.note_call(env, server, news),
             Event::Exchange(server, exchange) => {

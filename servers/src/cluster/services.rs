@@ -21,9 +21,13 @@ const REPLICAS: usize = 5;
 /// A key as JSON text.
 type Key = String;
 
-/// The state of all four services.
+/// The state of all four services, and what else all machines have in common.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Services {
+    pub(super) script: super::script::Script,
+    pub(super) recorded: super::recorded::Recorded,
+    /// The content of `$VOPR_SHARED_NOTES`.
+    pub(super) notes: Vec<u8>,
     pub seed: u64,
     draws: u64,
     linearizable: BTreeMap<Key, Value>,

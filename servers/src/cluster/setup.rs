@@ -44,6 +44,7 @@ const REPORT_MAX: Time = 600 * SECOND;
 pub(super) struct Seen {
     pub has_sdk: bool,
     pub has_cues: bool,
+    pub has_script: bool,
     /// Whether a process waits for a step. Steps belong to a run, so that ends its set-up.
     pub wants_step: bool,
     pub server_complete: Option<Time>,
@@ -373,6 +374,7 @@ impl Setup {
                         Signal::SetupComplete if id < self.nodes => _ = self.seen.server_complete.get_or_insert(now),
                         Signal::SetupComplete => _ = self.seen.driver_complete.get_or_insert(now),
                         Signal::Cue => self.seen.has_cues = true,
+                        Signal::Scripted => self.seen.has_script = true,
                         Signal::StopFaults(_) => {}
                     }
                     continue;

@@ -15,7 +15,7 @@ use crate::functions::Survey;
 use crate::kernel::{Id, Machine, Spare};
 use crate::process::Launch;
 
-/// Monotonic clocks begin at a day, since libraries subtract spans from them. Wall clocks begin in the year 2023.
+/// Monotonic clocks begin at a day, since libraries subtract spans from them. Without a `date`, wall clocks begin in 2023.
 pub(super) const BOOTED: Time = 24 * 3600 * SECOND;
 pub(super) const EPOCH: Time = 1_700_000_000 * SECOND;
 
@@ -31,6 +31,8 @@ pub(super) struct Shared {
     pub setup_end: Rc<Cell<Option<SetupEnd>>>,
     /// The seed of that set-up.
     pub setup_seed: Rc<Cell<u8>>,
+    /// The second at which its wall clocks begin; 0 for the default.
+    pub date: Rc<Cell<u64>>,
     spares: Rc<RefCell<Spares>>,
     /// The functions that the runs of a search have entered.
     pub survey: Option<Arc<Survey>>,
@@ -39,7 +41,12 @@ pub(super) struct Shared {
 impl Shared {
     pub(super) fn new(cluster: &'static Cluster) -> Shared {
         let (services, setup_end, setup_seed, spares) = Default::default();
-        Shared { cluster, services, setup_end, setup_seed, spares, survey: None }
+        let date = Rc::new(cluster.roster.date.into());
+        Shared { cluster, services, setup_end, setup_seed, date, spares, survey: None }
+    }
+
+    pub(super) fn epoch(&self) -> Time {
+        if self.date.get() == 0 { EPOCH } else { self.date.get() * SECOND }
     }
 
     /// Starts a copy of the spare client of a place. Returns `None` if there is no spare.

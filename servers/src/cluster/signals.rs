@@ -6,7 +6,7 @@ use sim::Time;
 use sim::base::time::SECOND;
 
 use super::file::{Cluster, Place};
-use crate::kernel::{NOTES_FILE, PYTHON, STEP_FILE, TEMPORARY, cue_in};
+use crate::kernel::{NOTES_FILE, PYTHON, SHARED_NOTES_FILE, STEP_FILE, TEMPORARY, cue_in};
 use crate::model::files::{Attributes, Files};
 use crate::root::names_of;
 
@@ -31,6 +31,8 @@ pub(super) enum Signal {
     StopFaults(Time),
     /// The test has faults of its own, which wait for its cues.
     Cue,
+    /// The test has ordered a fault, or ended one.
+    Scripted,
 }
 
 impl Signal {
@@ -55,6 +57,7 @@ pub(super) fn add_variables(cluster: &Cluster, place: Place, environment: &mut V
     let variables = [
         (true, "VOPR_STEP", STEP_FILE),
         (true, "VOPR_NOTES", NOTES_FILE),
+        (true, "VOPR_SHARED_NOTES", SHARED_NOTES_FILE),
         (true, "ANTITHESIS_OUTPUT_DIR", TEMPORARY),
         (cluster.keys.templates.is_some(), "ANTITHESIS_STOP_FAULTS", STOP_FAULTS),
         (place.id == place.nodes, "PYTHONPATH", PYTHON),

@@ -7,13 +7,14 @@ use sim::base::time::MILLISECOND;
 use super::file::Place;
 use super::node::{Disk, Event, Node, Version};
 use super::setup_progress::SetupProgress;
-use super::shared::{BOOTED, EPOCH, Shared};
+use super::shared::{BOOTED, Shared};
 use crate::kernel::{Effect, Halt};
 
 /// How long a message and a sync take.
 const DELAY: Time = MILLISECOND;
 
 pub(super) struct Stage {
+    shared: Shared,
     pub nodes: Vec<Node>,
     /// The time since the machines have started.
     pub now: Time,
@@ -35,6 +36,7 @@ impl Stage {
         };
         let nodes = (0..machines).map(node).collect();
         let mut stage = Stage {
+            shared: shared.clone(),
             nodes,
             now: 0,
             under_way: Vec::new(),
@@ -48,7 +50,23 @@ impl Stage {
     }
 
     fn set_clocks(&mut self) {
-        self.nodes.iter_mut().for_each(|node| node.set_clocks(BOOTED + self.now, EPOCH + self.now));
+        self.nodes.iter_mut().for_each(|node| node.set_clocks(BOOTED + self.now, self.shared.epoch() + self.now));
+    }
+
+    fn follow_script(&mut self) -> Result<(), String> {
+        let machines = self.nodes.len() as u8;
+        for (id, node) in (0..).zip(&mut self.nodes) {
+            let crashed = node.take_scripted_crash().map(|mut disk| {
+                disk.files().reload();
+                *node = Node::new(&self.shared, (node.place, machines), disk, self.now);
+                node.set_clocks(BOOTED + self.now, self.shared.epoch() + self.now);
+                self.under_way.retain(|(source, event)| *source != id || matches!(event, Event::Send(..)));
+            });
+            if node.follow_script() || crashed.is_some() {
+                node.start_servers()?;
+            }
+        }
+        Ok(())
     }
 
     /// A machine, to give it input or a process. The next step runs it at the present time.
@@ -63,6 +81,7 @@ impl Stage {
             self.advance(limit);
         }
         self.progress.update(self.now);
+        self.follow_script()?;
         let (mut all, mut events) = (Vec::new(), Vec::new());
         for (id, node) in (0..).zip(&mut self.nodes) {
             while node.run(&mut events).map_err(|halt| in_words(node, halt))? {}

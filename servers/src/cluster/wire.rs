@@ -16,9 +16,12 @@ const TEXT_MAX: usize = 200;
 /// So many bytes of a payload that is no text are shown.
 const DUMP_MAX: usize = 24;
 
+/// The sending machine, and the user's words for the bytes to or from a port.
+type Reader<'a, 'b> = (&'a Machine, &'b mut dyn FnMut((u16, bool), &[u8]) -> Option<String>);
+
 /// The label for each of these events that sends something. TCP cuts what a process has written into pieces. The first piece gets
 /// the words for all of them, and the others get none.
-pub(super) fn labels(machine: &Machine, events: &[Event]) -> BTreeMap<usize, PacketLabel> {
+pub(super) fn labels((machine, decode): Reader<'_, '_>, events: &[Event]) -> BTreeMap<usize, PacketLabel> {
     let sends = events
         .iter()
         .enumerate()
@@ -30,7 +33,7 @@ pub(super) fn labels(machine: &Machine, events: &[Event]) -> BTreeMap<usize, Pac
             streams.insert((end, start + bytes.len() as u64));
             streams.contains(&(end, start))
         });
-        Some((place, label(machine, messages[number], is_sequel, &messages[number + 1..])?))
+        Some((place, label((machine, decode), messages[number], is_sequel, &messages[number + 1..])?))
     };
     places.into_iter().enumerate().filter_map(labelled).collect()
 }
@@ -55,14 +58,20 @@ fn joined(end: End, start: u64, bytes: &[u8], later: &[&Message]) -> Vec<u8> {
 }
 
 /// `None` for a mere acknowledgement.
-fn label(machine: &Machine, message: &Message, is_sequel: bool, later: &[&Message]) -> Option<PacketLabel> {
+fn label(
+    (machine, decode): Reader<'_, '_>,
+    message: &Message,
+    is_sequel: bool,
+    later: &[&Message],
+) -> Option<PacketLabel> {
     match message {
-        Message::Packet(packet) => of_packet(machine, packet, is_sequel, later),
+        Message::Packet(packet) => of_packet((machine, decode), packet, is_sequel, later),
         Message::Line(_, line) => {
             let body = serde_json::from_str::<Value>(line).ok()?.get("body")?.clone();
             let kind = body["type"].as_str().unwrap_or("message").replace(char::is_control, " ");
             Some(PacketLabel {
                 part: None,
+                connection: None,
                 channel: format!("{kind:.30}"),
                 words: payload(&machine.masked(body.to_string().as_bytes())),
             })
@@ -71,7 +80,7 @@ fn label(machine: &Machine, message: &Message, is_sequel: bool, later: &[&Messag
 }
 
 fn of_packet(
-    machine: &Machine,
+    (machine, decode): Reader<'_, '_>,
     Packet { source, target, body }: &Packet,
     is_sequel: bool,
     later: &[&Message],
@@ -80,6 +89,8 @@ fn of_packet(
         Body::Segment((_, has_opened), _) => *has_opened,
         _ => EPHEMERAL.contains(&target.port()),
     };
+    let port = if is_reply { source } else { target }.port();
+    let mut payload = |bytes: &[u8]| decode((port, is_reply), bytes).map_or_else(|| payload(bytes), |it| quoted(&it));
     let (part, words) = match body {
         Body::Datagram(bytes, _) => (None, payload(&machine.masked(bytes))),
         Body::Unreachable(..) => (None, "port closed".into()),
@@ -96,29 +107,37 @@ fn of_packet(
         }
         Body::Segment(..) => return None,
     };
-    Some(PacketLabel { part, channel: format!("port {}", if is_reply { source } else { target }.port()), words })
+    let connection = if let Body::Segment((connection, _), _) = body { Some(*connection) } else { None };
+    Some(PacketLabel { part, connection, channel: format!("port {port}"), words })
 }
 
-/// The text of a payload between backticks, or else its size and its first bytes.
+/// The text of a payload between backticks, with escapes for other bytes. If most are no text, its size and its first bytes.
 fn payload(bytes: &[u8]) -> String {
-    let text = String::from_utf8_lossy(&bytes[..bytes.len().min(BYTES_MAX)]);
-    let is_binary = |symbol: char| symbol.is_control() || symbol == char::REPLACEMENT_CHARACTER;
-    // Protocols such as PostgreSQL's have lengths between their words, whose bytes are mostly zeros.
-    let odd = text.chars().filter(|symbol| is_binary(*symbol) && !"\0\t\r\n".contains(*symbol)).count();
-    let is_framed = odd > 0 || text.contains('\0');
-    let essence = without_framing(&text);
-    let parts: Vec<_> = essence.split(is_binary).filter(|part| part.len() > 2 * usize::from(is_framed)).collect();
-    if parts.is_empty() || odd * 4 > text.chars().count() {
-        let dump: Vec<_> = bytes.iter().take(DUMP_MAX).map(|byte| format!(" {byte:02x}")).collect();
-        let rest = if bytes.len() > DUMP_MAX { " \u{2026}" } else { "" };
-        let (plural, comma) = (if bytes.len() == 1 { "" } else { "s" }, if bytes.is_empty() { "" } else { "," });
-        return format!("{} byte{plural}{comma}{}{rest}", bytes.len(), dump.concat());
+    let start = &bytes[..bytes.len().min(BYTES_MAX)];
+    let text = String::from_utf8_lossy(start);
+    let is_binary = |it: &char| (it.is_control() || *it == char::REPLACEMENT_CHARACTER) && !"\t\r\n".contains(*it);
+    // The cut may have split the last character.
+    let whole = if start.len() < bytes.len() { text.trim_end_matches(char::REPLACEMENT_CHARACTER) } else { &text };
+    let essence = without_framing(whole);
+    let lines: Vec<_> = essence.split(['\t', '\r', '\n']).filter(|line| !line.is_empty()).collect();
+    if !lines.is_empty() && !essence.chars().any(|it| is_binary(&it)) {
+        return quoted(&lines.join(" "));
     }
-    let words = parts.join(" ");
-    // A word amid many other bytes is not the whole message.
-    let size =
-        if is_framed && words.len() * 8 < text.len() { format!(" in {} bytes", bytes.len()) } else { String::new() };
-    format!("`{words:.TEXT_MAX$}{}`{size}", if words.chars().count() > TEXT_MAX { "\u{2026}" } else { "" })
+    let has_word = text.split(|it: char| !it.is_ascii_graphic()).any(|word| word.len() > 3);
+    // Protocols such as PostgreSQL's have lengths between their words, whose bytes are mostly zeros.
+    let odd = text.chars().filter(|it| is_binary(it) && *it != '\0').count();
+    if has_word && odd * 2 <= text.chars().count() {
+        let escaped = |byte: &u8| if *byte == 0 { r"\0".into() } else { byte.escape_ascii().to_string() };
+        return format!("{} ({} bytes)", quoted(&start.iter().map(escaped).collect::<String>()), bytes.len());
+    }
+    let dump: Vec<_> = bytes.iter().take(DUMP_MAX).map(|byte| format!(" {byte:02x}")).collect();
+    let rest = if bytes.len() > DUMP_MAX { " \u{2026}" } else { "" };
+    let (plural, comma) = (if bytes.len() == 1 { "" } else { "s" }, if bytes.is_empty() { "" } else { "," });
+    format!("{} byte{plural}{comma}{}{rest}", bytes.len(), dump.concat())
+}
+
+fn quoted(words: &str) -> String {
+    format!("`{words:.TEXT_MAX$}{}`", if words.chars().count() > TEXT_MAX { "\u{2026}" } else { "" })
 }
 
 /// Leaves out the headers of HTTP and the lengths of Redis's protocol, which would fill the start of each message.
@@ -144,8 +163,8 @@ mod tests {
             (b"POST /pay HTTP/1.1\r\nHost: a\r\n\r\n{\"id\":7}", "`POST /pay {\"id\":7}`"),
             (b"*2\r\n$3\r\nGET\r\n$1\r\nk\r\n", "`GET k`"),
             (b"+OK\r\n$1\r\nv\r\n", "`+OK v`"),
-            (&[&b"\xff\0\0\0\0\0\0\0\0\x7f\x03\0NULL"[..], &[0; 48]].concat(), "`NULL` in 64 bytes"),
-            (b"C\0\0\0\x0bCOMMIT\0Z\0\0\0\x05I", "`COMMIT`"),
+            (b"C\0\0\0\x0bCOMMIT\0Z\0\0\0\x05I", r"`C\0\0\0\x0bCOMMIT\0Z\0\0\0\x05I` (18 bytes)"),
+            (b"\x09\0\x02order-4\x09\0\x01order-5", r"`\t\0\x02order-4\t\0\x01order-5` (20 bytes)"),
             (b"\x17\x03\x03\x9a\xffabc\x81", "9 bytes, 17 03 03 9a ff 61 62 63 81"),
             (&[1; 25], &format!("25 bytes,{} \u{2026}", " 01".repeat(24))),
         ] {

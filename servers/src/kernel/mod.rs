@@ -60,7 +60,7 @@ use sched::{choice, effort, futex, spinning};
 pub(crate) use signal::fatal::Crash;
 pub(crate) use signal::signals::signal_name;
 use signal::{sigio, signals, timers};
-pub(crate) use steps::{NOTES_FILE, STEP_FILE};
+pub(crate) use steps::{NOTES_FILE, SHARED_NOTES_FILE, STEP_FILE};
 pub use tasks::commands::Ending;
 pub(crate) use tasks::spare::Spare;
 use tasks::{commands, crashes, priorities, processes};
@@ -312,7 +312,9 @@ enum Kind {
     },
     Random,
     /// The notes of the machine, for appending and reading.
-    Notes,
+    Notes {
+        is_shared: bool,
+    },
     /// The standard output or the standard error.
     Output(u8),
     /// An end of a pipe. A named one can be open in both directions.

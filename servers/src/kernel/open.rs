@@ -28,7 +28,7 @@ impl Kind {
     /// Whether `pread` and `pwrite` work on it.
     pub(super) fn has_positions(&self) -> bool {
         use Kind::{Directory, File, Host, Notes, Null, Random, Text, Zero};
-        matches!(self, File(_) | Host(_) | Text(_) | Directory { .. } | Null | Zero { .. } | Random | Notes)
+        matches!(self, File(_) | Host(_) | Text(_) | Directory { .. } | Null | Zero { .. } | Random | Notes { .. })
     }
 }
 

@@ -10,6 +10,7 @@ use crate::model::ready::RETRY;
 
 pub(crate) const STEP_FILE: &str = "/dev/vopr-step";
 pub(crate) const NOTES_FILE: &str = "/dev/vopr-notes";
+pub(crate) const SHARED_NOTES_FILE: &str = "/dev/vopr-shared-notes";
 /// The Antithesis SDKs load this library if it exists.
 const SDK_LIBRARY: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/voidstar.so"));
 /// The numbers of its calls. No Linux has them.
@@ -28,7 +29,8 @@ pub(crate) struct StepPort {
     askers: Vec<(Id, Id)>,
     /// What each command gets when it next opens the file.
     given: BTreeMap<Id, Vec<Vec<u8>>>,
-    pub notes: Vec<u8>,
+    /// The notes of this machine, and while it runs those of the whole cluster.
+    pub notes: [Vec<u8>; 2],
     pub sdk: Sdk,
 }
 
@@ -86,7 +88,8 @@ impl Machine {
         match names {
             _ if !self.steps.is_open => None,
             [b"dev", b"vopr-step"] => Some(Kind::Null),
-            [b"dev", b"vopr-notes"] => Some(Kind::Notes),
+            [b"dev", b"vopr-notes"] => Some(Kind::Notes { is_shared: false }),
+            [b"dev", b"vopr-shared-notes"] => Some(Kind::Notes { is_shared: true }),
             [b"usr", b"lib", b"libvoidstar.so"] if self.root.metadata(b"/usr/lib/libvoidstar.so").is_err() => {
                 Some(Kind::Text(SDK_LIBRARY.into()))
             }
@@ -105,20 +108,22 @@ impl Machine {
     }
 
     /// A crash between a truncation and a write would lose notes, so they only grow.
-    pub(super) fn open_notes(&self, flags: i32) -> Answer<Kind> {
+    pub(super) fn open_notes(&self, flags: i32, is_shared: bool) -> Answer<Kind> {
         match flags & (O_ACCMODE | O_APPEND | O_TRUNC) {
-            O_RDONLY => Ok(Kind::Text(self.steps.notes.clone())),
-            flags if flags == O_WRONLY | O_APPEND || flags == O_RDWR | O_APPEND => Ok(Kind::Notes),
+            O_RDONLY => Ok(Kind::Text(self.steps.notes[usize::from(is_shared)].clone())),
+            flags if flags == O_WRONLY | O_APPEND || flags == O_RDWR | O_APPEND => Ok(Kind::Notes { is_shared }),
             _ => refused(" on $VOPR_NOTES other than to read or to append"),
         }
     }
 
-    pub(super) fn add_notes(&mut self, bytes: &[u8]) -> Answer<usize> {
-        if self.steps.notes.len() + bytes.len() > NOTES_MAX {
-            return refused(" for more than 16 MiB in $VOPR_NOTES");
+    /// Returns their new length.
+    pub(super) fn add_notes(&mut self, bytes: &[u8], is_shared: bool) -> Answer<usize> {
+        let notes = &mut self.steps.notes[usize::from(is_shared)];
+        if notes.len() + bytes.len() > NOTES_MAX {
+            return refused(" for more than 16 MiB in $VOPR_NOTES or $VOPR_SHARED_NOTES");
         }
-        self.steps.notes.extend(bytes);
-        Ok(bytes.len())
+        notes.extend(bytes);
+        Ok(notes.len())
     }
 
     pub(super) fn sdk_random(&mut self, address: u64) -> Answer {

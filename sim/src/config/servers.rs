@@ -25,6 +25,8 @@ pub struct ServerSettings {
     pub new_keys: bool,
     /// Whether a command of `[admin]` may begin while another one runs. Otherwise it waits.
     pub overlaps: bool,
+    /// The second at which the wall clocks begin, unless the cluster file names a day; 0 for the default.
+    pub date: u32,
 }
 
 impl ServerSettings {
@@ -45,6 +47,7 @@ impl Default for ServerSettings {
             setup_seed: 0,
             new_keys: false,
             overlaps: false,
+            date: 0,
         }
     }
 }

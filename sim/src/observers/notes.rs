@@ -25,6 +25,8 @@ pub struct Note {
 pub struct PacketLabel {
     /// Its stream and its positions in that, if it may be sent again.
     pub part: Option<(String, Range<u64>)>,
+    /// Its connection, if it has one.
+    pub connection: Option<u64>,
     /// The port of the server, or the type of a message of Maelstrom.
     pub channel: String,
     /// Its content; empty if it continues the packet before it.

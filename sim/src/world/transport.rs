@@ -32,7 +32,12 @@ impl Core {
             if self.printed.is_some()
                 && let Some(words) = message.describe()
             {
-                let label = PacketLabel { part: None, channel: "message".into(), words: format!("`{words}`") };
+                let label = PacketLabel {
+                    part: None,
+                    connection: None,
+                    channel: "message".into(),
+                    words: format!("`{words}`"),
+                };
                 self.trace.label_packet((self.now, self.event), from, label);
             }
             self.transmit(from, to, kind, message, 0);

@@ -31,11 +31,9 @@ pub(crate) fn example(folder: &str, is_service: bool) -> Files {
 
 /// The workflow for the cluster file in this folder, its list of known causes, and `vopr.toml`.
 pub(crate) fn for_ci(folder: &str, origin: &Origin) -> Files {
-    let (url, revision) = public_source(origin).unwrap_or_default();
-    let workflow = include_str!("../../templates/server/workflow.yml")
-        .replace("@FOLDER@", &within(folder, ""))
-        .replace("@URL@", &string(url))
-        .replace("@REVISION@", &string(revision));
+    let variables = "      VOPR_SYSTEM: @FOLDER@cluster.toml\n      VOPR_KNOWN: @FOLDER@known.toml\n";
+    let workflow = workflow(include_str!("../../templates/server/workflow.yml"), variables, origin)
+        .replace("@FOLDER@", &within(folder, ""));
     let known = within(folder, "known.toml");
     let project = format!(
         "# Every command of vopr reads this file. Options and variables outrank it.\n\
@@ -43,6 +41,13 @@ pub(crate) fn for_ci(folder: &str, origin: &Origin) -> Files {
         within(folder, CLUSTER)
     );
     vec![("vopr.toml".into(), project), (known, NO_KNOWN.into()), (WORKFLOW.into(), workflow)]
+}
+
+/// Puts the triggers, these variables and the steps that install vopr into the template of a workflow.
+pub(crate) fn workflow(template: &str, variables: &str, origin: &Origin) -> String {
+    let (url, revision) = public_source(origin).unwrap_or_default();
+    let install = include_str!("../../templates/install.yml").replace("@VARIABLES@", variables);
+    template.replace("@INSTALL@", &install).replace("@URL@", &string(url)).replace("@REVISION@", &string(revision))
 }
 
 fn public_source(origin: &Origin) -> Option<(&str, &str)> {

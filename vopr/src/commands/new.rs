@@ -179,7 +179,8 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
 /// Writes a package with an ordinary test.
 fn new_test(common: &Common, folder: &Path, name: &str, origin: &Origin) -> Result<u8, Error> {
     let (written, _) = scaffold::write(folder, test_project::package(name, origin))?;
-    for note in origin.warning().into_iter().chain(lock_file::complete(folder, &written)) {
+    let notes = origin.warning().into_iter().chain(cluster_project::warning(origin));
+    for note in notes.chain(lock_file::complete(folder, &written)) {
         terminal::tell(&format!("note: {note}"));
     }
     let commands = [format!("cd {}", text::path_argument(folder)), "cargo test".into()];

@@ -1,5 +1,6 @@
 //! What `vopr new` and `vopr init` write for an ordinary Rust test, which uses the crate `vopr-test`.
 
+use crate::commands::cluster_project::{self, WORKFLOW};
 use crate::commands::lock_file;
 use crate::commands::origin::Origin;
 use crate::commands::scaffold::Files;
@@ -33,7 +34,16 @@ vopr-test = {{ {} }}
         (".gitignore".into(), "/target/\n".into()),
         ("src/lib.rs".into(), format!("//! Your service. {TEST} runs its hosts under faults.\n")),
         (TEST.into(), EXAMPLE.into()),
+        workflow("", origin),
     ]
+}
+
+/// The workflow for the package in this folder of the repository.
+pub(crate) fn workflow(folder: &str, origin: &Origin) -> (String, String) {
+    let manifest = text::quoted(&format!("{folder}/Cargo.toml"));
+    let package = if folder.is_empty() { String::new() } else { format!(" --manifest-path {manifest}") };
+    let workflow = cluster_project::workflow(include_str!("../../templates/test/workflow.yml"), "", origin);
+    (WORKFLOW.into(), workflow.replace("@PACKAGE@", &package))
 }
 
 /// The commands that give an existing package the dependencies of the example.

@@ -47,6 +47,7 @@ struct Sent<'a> {
     note: &'a Note,
     /// Its stream, and its positions in that.
     part: Option<(&'a str, Range<u64>)>,
+    connection: Option<u64>,
     packet: Packet,
     words: &'a str,
 }
@@ -63,7 +64,7 @@ fn transmissions(engine: &Engine) -> impl Iterator<Item = Sent<'_>> {
         let was_dropped = took.is_none() && ends().count() > 0;
         let (channel, clock) = (label.channel.clone(), Clock::of_run(engine));
         let packet = Packet { to, channel, took, arrivals, was_dropped, clock };
-        Some(Sent { note, part, packet, words: &label.words })
+        Some(Sent { note, part, connection: label.connection, packet, words: &label.words })
     })
 }
 
@@ -89,9 +90,36 @@ fn pieces(engine: &Engine) -> Vec<Sent<'_>> {
     pieces
 }
 
+/// Tells apart the connections between two machines to one port, unless each has only one request and its reply.
+fn number_connections(pieces: &mut [Sent<'_>]) {
+    let key = |sent: &Sent<'_>| {
+        let (from, to) = (sent.note.replica, sent.packet.to);
+        (from.min(to), from.max(to), sent.packet.channel.clone())
+    };
+    // For each pair and port: the number of each connection, and its messages.
+    let mut all = BTreeMap::<_, BTreeMap<u64, (usize, usize)>>::new();
+    for (sent, connection) in pieces.iter().filter_map(|sent| Some((sent, sent.connection?))) {
+        let connections = all.entry(key(sent)).or_default();
+        let number = connections.len() + 1;
+        connections.entry(connection).or_insert((number, 0)).1 += usize::from(sent.words.starts_with(is_data));
+    }
+    all.retain(|_, connections| connections.len() > 1 && connections.values().any(|(_, messages)| *messages > 2));
+    for sent in pieces {
+        if let Some((number, _)) = all.get(&key(sent)).and_then(|it| it.get(&sent.connection?)) {
+            sent.packet.channel = format!("{}, connection {number}", sent.packet.channel);
+        }
+    }
+}
+
+/// Whether the words of a message that begin so are its content, and not `connect` or `close`.
+fn is_data(first: char) -> bool {
+    !first.is_alphabetic()
+}
+
 pub(super) fn entries(engine: &Engine) -> Vec<StoryEntry> {
-    let (mut entries, mut heads) = (Vec::<StoryEntry>::new(), BTreeMap::new());
-    for Sent { note, part, packet, words } in pieces(engine) {
+    let (mut entries, mut heads, mut pieces) = (Vec::<StoryEntry>::new(), BTreeMap::new(), pieces(engine));
+    number_connections(&mut pieces);
+    for Sent { note, part, packet, words, .. } in pieces {
         let key = (note.event, part.map(|(stream, _)| stream));
         // A piece without words continues the one before it, and the message has arrived once all its pieces have.
         if !words.is_empty() {

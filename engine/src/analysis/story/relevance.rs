@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use scenarios::log_lines::{error_in, without_ids};
+use scenarios::log_lines::without_ids;
 use sim::base::time::MILLISECOND;
 use sim::world::failover::is_of_failover;
 use sim::{Observation, ReplicaId, Time, Violation};
@@ -149,7 +149,11 @@ fn is_telling(entry: &StoryEntry) -> bool {
 
 /// The words of a text that have a digit, such as `order-17`.
 fn ids(text: &str) -> impl Iterator<Item = &str> {
-    let words = text.split(|symbol: char| !symbol.is_alphanumeric() && !"-_".contains(symbol));
+    // An escape such as `\x01` is no part of the word behind it.
+    let parts = text.split('\\').enumerate();
+    let parts =
+        parts.filter_map(|(place, it)| it.get(if place == 0 { 0 } else { 1 + 2 * usize::from(it.starts_with('x')) }..));
+    let words = parts.flat_map(|it| it.split(|symbol: char| !symbol.is_alphanumeric() && !"-_".contains(symbol)));
     words.filter(|word| word.contains(|symbol: char| symbol.is_ascii_digit()))
 }
 
@@ -194,9 +198,7 @@ fn weigh_by_kind(entries: &mut [StoryEntry]) {
         let weight = match &entry.kind {
             Kind::Remark | Kind::Step | Kind::Stop | Kind::Return => REMARK,
             Kind::Error => {
-                let first = *errors
-                    .entry((entry.machine, without_ids(error_in(&entry.text).unwrap_or(&entry.text))))
-                    .or_insert(place);
+                let first = *errors.entry((entry.machine, without_ids(&entry.text))).or_insert(place);
                 entries[first].repeats += usize::from(first != place);
                 if first == place { ERROR } else { 0 }
             }

@@ -146,6 +146,15 @@ impl Demands<'_> {
         let faults = all.filter(|(place, (action, _))| self.matters(*place, action));
         let (done, missed): (Vec<_>, Vec<_>) =
             faults.map(|(_, fault)| fault).partition(|(_, outcome)| matches!(outcome, ActionOutcome::Done { .. }));
+        // Such a hold counts as done at once, and a race needs it.
+        let is_gone =
+            |what| matches!(what, ActionKind::HoldIn { name, .. } if !engine.exercised().functions.contains(&name));
+        if let Some((action, _)) = done.iter().find(|(action, _)| is_gone(action.what) && self.is_minimized) {
+            return Evidence::None(format!(
+                "the fault \"{}\" has found no such function",
+                engine.wording().action(action)
+            ));
+        }
         let mut evidence = Evidence::Full;
         for (action, outcome) in missed {
             let (at, why) = match (*outcome, action.when) {

@@ -26,9 +26,10 @@ const VALUE_BYTES_MAX: usize = 400;
 const HASHED_BYTES_MAX: u64 = 1 << 30;
 
 /// The keys that hold commands, variables or files, at the top of the file or in a role.
-const PRIVATE_KEYS: [&str; 19] = [
+const PRIVATE_KEYS: [&str; 20] = [
     "admin",
     "client",
+    "decoder",
     "driver",
     "environment",
     "files",

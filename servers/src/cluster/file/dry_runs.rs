@@ -82,6 +82,8 @@ pub(crate) struct DryRun {
     pub has_passed: bool,
     /// Whether the test says itself when its faults come. They then end with the test.
     pub has_cues: bool,
+    /// Whether the test orders faults itself.
+    pub has_script: bool,
     /// How long the test took.
     pub duration: Time,
     /// When the driver's machine sent requests and got their replies, each with the number of the request.

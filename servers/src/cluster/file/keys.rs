@@ -10,7 +10,7 @@ use toml::{Spanned, Value};
 
 use super::ANTITHESIS_VARIABLE;
 use super::observations::Patterns;
-use super::values::{Bytes, Command, Commands, Errors, PowerLoss, Span, Stop, WayBack};
+use super::values::{Bytes, Command, Commands, Date, Errors, PowerLoss, RecordedHistory, Span, Stop, WayBack};
 use crate::model::files::FileSystem;
 
 /// The operations of the register workload.
@@ -116,6 +116,11 @@ pub(crate) struct Keys {
     pub root: Option<Spanned<String>>,
     pub user: Option<String>,
     pub ipv6: Option<bool>,
+    pub date: Option<Date>,
+    /// It says in words what a message carries.
+    pub decoder: Option<Command>,
+    /// How the history that the test records is checked.
+    pub history: Option<RecordedHistory>,
     roles: BTreeMap<Spanned<String>, Role>,
 
     pub setup: Commands,
@@ -404,6 +409,7 @@ impl Keys {
                 !self.is_alone || self.expected_errors.is_none(),
                 "`expected_errors` needs a `test`, a `driver` or clients",
             ),
+            (self.history.is_none() || self.is_test, "`history` needs a `test`, which records it"),
             (self.operations.as_ref().is_none_or(has_both), "`operations` needs read and write"),
             (within(self.timeout, MILLISECOND, 60 * SECOND), "`timeout` must be between 1ms and 60s"),
             (within(self.startup, MILLISECOND, 600 * SECOND), "`startup` must be between 1ms and 10m"),

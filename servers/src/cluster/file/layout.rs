@@ -107,6 +107,7 @@ impl Cluster {
             has_health_check: self.roles.iter().any(|role| role.healthy.is_some()),
             has_replicas: of_roles(true).any(|nodes| nodes.len() > 1) && keys.templates.is_none(),
             has_new_addresses: keys.new_addresses,
+            date: keys.date.map_or(0, super::Date::second),
             has_new_keys: self.has_new_keys(),
             has_endless_faults: keys.fault_max.is_none() && !keys.has_test(),
             bounds: self.bounds(),

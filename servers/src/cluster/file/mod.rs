@@ -35,7 +35,7 @@ use keys::{Keys, Operation, Role};
 pub(crate) use placeholders::Place;
 use templates::Templates;
 pub(crate) use templates::{Prefix, TestCommand};
-pub(crate) use values::{Command, PowerLoss, Stop};
+pub(crate) use values::{Command, Date, PowerLoss, RecordedHistory, Stop};
 
 use crate::kernel::{DATA, Settings, TEMPORARY};
 use crate::process::{Launch, Program};
@@ -192,7 +192,8 @@ impl Cluster {
     /// Each command of the file, with each place at which it may run.
     fn commands(&self) -> Vec<(&Command, Place)> {
         let (Keys { setup, leader, driver, final_check, finish_upgrade, .. }, nodes) = (&self.keys, self.usual_nodes());
-        let mut all: Vec<_> = driver.iter().chain(final_check).map(|it| (it, Place::of(nodes, nodes))).collect();
+        let of_driver = driver.iter().chain(final_check).chain(&self.keys.decoder);
+        let mut all: Vec<_> = of_driver.map(|it| (it, Place::of(nodes, nodes))).collect();
         all.extend(self.templates.0.iter().map(|it| (&it.command, Place::of(it.node.unwrap_or(nodes), nodes))));
         all.extend(setup.0.iter().map(|command| (command, Place::of(0, nodes))));
         for place in (0..nodes).map(|id| Place::of(id, nodes)) {

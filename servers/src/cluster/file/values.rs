@@ -66,6 +66,48 @@ impl Stop {
     }
 }
 
+/// The value of `date`.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Date {
+    Today,
+    /// The second at which it begins.
+    Fixed(u64),
+}
+
+impl Date {
+    /// Today stands for its end in UTC, since a certificate may have been made a minute ago.
+    pub(crate) fn second(self) -> u64 {
+        const DAY: u64 = 24 * 3_600;
+        match self {
+            Date::Today => (std::time::UNIX_EPOCH.elapsed().unwrap_or_default().as_secs() / DAY + 1) * DAY,
+            Date::Fixed(second) => second,
+        }
+    }
+}
+
+impl<'de> Deserialize<'de> for Date {
+    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
+        let text = match Value::deserialize(from)? {
+            Value::String(text) if text == "today" => return Ok(Date::Today),
+            Value::String(text) => text,
+            other => other.to_string(),
+        };
+        let midnight = format!("{text}T00:00Z").parse::<jiff::Timestamp>().ok();
+        // A failure file has 32 bits for it, and the faults of clocks need room on both sides.
+        let second = midnight.map(jiff::Timestamp::as_second).filter(|it| (946_684_800..4_102_444_800).contains(it));
+        let wrong = || D::Error::custom("`date` is \"today\", or a day from 2000 to 2099 such as \"2026-01-31\"");
+        second.map(|second| Date::Fixed(second as u64)).ok_or_else(wrong)
+    }
+}
+
+/// The value of `history`.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct RecordedHistory {
+    pub workload: String,
+    pub consistency: Option<String>,
+}
+
 /// The value of `rollback`.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct WayBack(pub Rollback);

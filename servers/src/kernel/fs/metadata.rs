@@ -126,7 +126,7 @@ impl Machine {
             Kind::Directory { .. } => (S_IFDIR | 0o555, 0, id),
             Kind::Text(ref text) => (S_IFREG | 0o444, text.len() as u64, id),
             Kind::ThreadName(_) => (S_IFREG | 0o644, 0, id),
-            Kind::Null | Kind::Notes => (S_IFCHR | 0o666, 0, 0),
+            Kind::Null | Kind::Notes { .. } => (S_IFCHR | 0o666, 0, 0),
             Kind::Zero { .. } | Kind::Random => (S_IFCHR | 0o666, 0, id),
             Kind::Socket(_) | Kind::Local(_) | Kind::Netlink(_) => (S_IFSOCK | 0o777, 0, id),
             Kind::Pipe { reads: Some(pipe), .. } | Kind::Pipe { writes: Some(pipe), .. } => {

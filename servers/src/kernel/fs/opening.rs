@@ -91,7 +91,7 @@ impl Machine {
                 return Err(Errno::NOTDIR.into());
             }
             Place::Special(Kind::Null) if path == STEP_FILE.as_bytes() && !flags.has(O_PATH) => self.open_step()?,
-            Place::Special(Kind::Notes) => self.open_notes(flags.0)?,
+            Place::Special(Kind::Notes { is_shared }) => self.open_notes(flags.0, is_shared)?,
             Place::Special(kind) => self.as_resolved(&path, flags.0, kind),
             Place::Link(_) => return Err(Errno::LOOP.into()),
             Place::Descriptor(fd) => match self.open_of(fd)?.kind {

@@ -167,9 +167,13 @@ impl Machine {
 
     pub(in crate::kernel) fn seek(&mut self, fd: Fd, offset: i64, whence: i32) -> Answer {
         let status = self.usable(fd).and_then(|id| self.status_of_open(id))?;
-        let (notes, open) = (self.steps.notes.len() as i64, self.open_of(fd)?);
-        let reads_notes = matches!(open.kind, Kind::Notes) && open.flags & O_ACCMODE == libc::O_RDWR;
-        let size = if reads_notes { notes } else { status.size as i64 };
+        let (notes, open) = (self.steps.notes.each_ref().map(Vec::len), self.open_of(fd)?);
+        let (reads_notes, size) = match open.kind {
+            Kind::Notes { is_shared } if open.flags & O_ACCMODE == libc::O_RDWR => {
+                (true, notes[usize::from(is_shared)] as i64)
+            }
+            _ => (false, status.size as i64),
+        };
         let position = match whence {
             _ if !(libc::SEEK_SET..=libc::SEEK_HOLE).contains(&whence) => None,
             _ if matches!(status.mode & S_IFMT, S_IFIFO | S_IFSOCK) => return Err(Errno::SPIPE.into()),

@@ -188,7 +188,9 @@ impl Machine {
             kind if transfer.offset.is_some() && !kind.has_positions() => return Err(Errno::SPIPE.into()),
             _ if flags & O_ACCMODE == O_WRONLY => return Err(Errno::BADF.into()),
             &mut Kind::File(inode) => self.read_file(inode, flags, start, most, transfer)?,
-            Kind::Notes => self.steps.notes.iter().skip(start).take(most).copied().collect(),
+            Kind::Notes { is_shared } => {
+                self.steps.notes[usize::from(*is_shared)].iter().skip(start).take(most).copied().collect()
+            }
             Kind::Text(text) => text.iter().skip(start).take(most).copied().collect(),
             Kind::ThreadName(id) => {
                 let name = self.threads.get(id).ok_or(Errno::SRCH)?.name();
@@ -301,9 +303,9 @@ impl Machine {
             }
             Kind::Zero { is_full: true } => return Err(Errno::NOSPC.into()),
             Kind::Null | Kind::Zero { .. } | Kind::Random => bytes.len(),
-            Kind::Notes => {
-                self.open_of(fd)?.position = (self.steps.notes.len() + bytes.len()) as u64;
-                self.add_notes(bytes)?
+            Kind::Notes { is_shared } => {
+                self.open_of(fd)?.position = self.add_notes(bytes, is_shared)? as u64;
+                bytes.len()
             }
             Kind::Output(stream) => self.print(stream, bytes).map(|()| bytes.len())?,
             Kind::Counter { ref mut value, ref mut edges, .. } => {

@@ -120,6 +120,12 @@ fn human(kmb: &Failure, clock: Clock, engine: Option<&Engine>, (is_vacuous, has_
         let _ = writeln!(text, "{name:<10} {value}");
     };
     line("name", kmb.name());
+    let test = kmb.cluster.as_ref().and_then(|it| it.id.test.as_ref());
+    if let Some(test) = test {
+        let host = |(name, count): (&String, &u8)| if *count == 1 { name.clone() } else { format!("{name} ({count})") };
+        line("test", format::printable(&format!("{} in {}", test.name, test.program)));
+        line("hosts", format::printable(&test.hosts.iter().map(host).collect::<Vec<_>>().join(", ")));
+    }
     line("scenario", case.scenario.clone());
     line("system", engine::systems::names::system_title(&case.system, &kmb.system_version));
     if !case.bugs.is_empty() {
@@ -146,8 +152,9 @@ fn human(kmb: &Failure, clock: Clock, engine: Option<&Engine>, (is_vacuous, has_
     let liars = if case.system == system_file::SYSTEM { String::new() } else { format!(", liars: {liars}") };
     let cluster = format!("{replicas}{members}{}{liars}", description::quorums(case));
     line("cluster", wording.text(&cluster));
-    let workload = &case.config.workload;
-    line("workload", format::workload(workload));
+    if test.is_none() {
+        line("workload", format::workload(&case.config.workload));
+    }
     line("seed", case.seed.to_string());
     line("origin", description::origin(kmb));
     line("written by", format!("vopr {}", kmb.vopr_version));

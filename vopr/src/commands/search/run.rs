@@ -3,12 +3,13 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::Ordering;
+use std::time::{Duration, Instant};
 
 use clap::Args;
 use scenarios::Scenario;
 
 use crate::arguments::known::KnownArguments;
-use crate::arguments::limits::LimitArguments;
+use crate::arguments::limits::{LimitArguments, parse_duration};
 use crate::arguments::partition::Partition;
 use crate::arguments::{
     Common, Format, IgnoreArguments, OutputDirectory, ScenarioArguments, SystemArguments, stop_at_interrupt,
@@ -51,6 +52,9 @@ pub(crate) struct Arguments {
     #[arg(long, visible_alias = "runs", env = "VOPR_ITERATIONS", value_name = "N", default_value_t = 1000,
           value_parser = clap::value_parser!(u64).range(1..))]
     iterations: u64,
+    /// Make no further run of a scenario after this time, such as 60s or 5m [default: no limit]
+    #[arg(long, value_name = "TIME", value_parser = parse_duration)]
+    time: Option<Duration>,
     /// The seed of the first run, from which all other seeds are derived [default: random]
     #[arg(long, env = "VOPR_SEED", value_name = "S")]
     seed: Option<u64>,
@@ -138,10 +142,15 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
         }
         number += 1;
         let count = runs.end - runs.start;
+        let (start, mut is_out_of_time) = (Instant::now(), false);
         let explored = explore_runs(&exploration, runs, &tolerance, scenario, &stop, &mut |done| {
+            if done > 0 && arguments.time.is_some_and(|time| start.elapsed() >= time) {
+                is_out_of_time |= !stop.swap(true, Ordering::Relaxed);
+            }
             let (name, done_here, of) = (scenario.name, grouped(done), grouped(count));
             progress.set(before + done, || format!("{name} ({number} of {applicable}): {done_here} of {of} runs"));
         });
+        stop.fetch_and(!is_out_of_time, Ordering::Relaxed);
         before += count;
         if arguments.save_passed
             && let Ok(Ok(explored)) = &explored

@@ -1,6 +1,6 @@
 //! The replay itself, in the process that may die.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use scenarios::Release;
 use scenarios::described::Inspection;
@@ -57,6 +57,7 @@ pub(super) fn run(common: &Common, arguments: &Arguments, kmb: &Failure, record:
     let stored = record.and_then(|file| Some((file, to_store(arguments, kmb, &replay, replay.exit_code(&known))?)));
     let is_marked = arguments.mark_fixed && stored.is_some();
     let recorded = stored.as_ref().map_or(Ok(()), |(file, kmb)| write(kmb, file));
+    let other = save_other(arguments, kmb, &replay, &known, &engine)?;
     let code = if arguments.no_check_invariants || is_marked { exit::CLEAN } else { replay.exit_code(&known) };
     let report = Report {
         kmb,
@@ -64,7 +65,7 @@ pub(super) fn run(common: &Common, arguments: &Arguments, kmb: &Failure, record:
         replay: &replay,
         differences: differences.as_deref(),
         known: replay.known(&known).filter(|_| !arguments.no_check_invariants),
-        file: stored.map(|(file, _)| file),
+        file: stored.map(|(file, _)| file).or(other.as_deref()),
         is_checked: !arguments.no_check_invariants,
         is_marked,
         verbose: common.verbose,
@@ -102,9 +103,29 @@ fn to_store(arguments: &Arguments, kmb: &Failure, replay: &Replay, code: u8) -> 
         Replayed::Compared(Comparison::New) | Replayed::CutOff => !arguments.rewrites() && code != exit::CLEAN,
         _ => false,
     };
+    is_stored.then(|| file_of(kmb, replay))
+}
+
+fn file_of(kmb: &Failure, replay: &Replay) -> Failure {
     let file = Failure::new(replay.case.clone(), &kmb.system_version, kmb.origin.clone(), Some(&replay.outcome));
-    let step = replay.result.cause().and_then(|cause| cause.step.clone());
-    is_stored.then(|| Failure { step, renamed: kmb.renamed.clone(), ..file })
+    Failure { step: replay.result.cause().and_then(|cause| cause.step.clone()), renamed: kmb.renamed.clone(), ..file }
+}
+
+/// Saves another failure of servers that shows in the place of the file's. A similar run would otherwise be lost.
+fn save_other(
+    arguments: &Arguments,
+    kmb: &Failure,
+    replay: &Replay,
+    known: &Known,
+    engine: &Engine,
+) -> Result<Option<PathBuf>, Error> {
+    let is_other = replay.verdict == Replayed::Compared(Comparison::OtherViolation) && engine.system().is_described();
+    if !is_other || replay.exit_code(known) != exit::VIOLATION || replay.other_seeds == 0 && !arguments.renew {
+        return Ok(None);
+    }
+    let folder = &arguments.output_directory.path;
+    let written = file_of(kmb, replay).write_new(folder);
+    written.map(Some).map_err(|error| Error::io("write to", folder, &error, "choose another --output-dir"))
 }
 
 fn write(kmb: &Failure, file: &Path) -> Result<(), Error> {

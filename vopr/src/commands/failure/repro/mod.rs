@@ -62,7 +62,7 @@ pub(crate) struct Arguments {
     // For raw inputs only. A .kmb file contains the system itself.
     #[command(flatten)]
     system: SystemArguments,
-    // For raw inputs only.
+    // For raw inputs, and for another failure that shows in the place of a file's.
     #[command(flatten)]
     output_directory: OutputDirectory,
     // For raw inputs only.
