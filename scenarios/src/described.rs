@@ -9,7 +9,7 @@ use std::sync::Mutex;
 use std::sync::mpsc::Sender;
 
 use sim::history::Clients;
-use sim::{ActionKind, Case, ReplicaId, Runner};
+use sim::{ActionKind, Case, Runner};
 
 use crate::Layout;
 use crate::functions::Entered;
@@ -134,8 +134,10 @@ pub struct NodeFiles {
 /// A real process of a node, for a debugger.
 #[derive(Debug)]
 pub struct NodeProcess {
-    /// The node.
-    pub node: ReplicaId,
+    /// The name of its machine.
+    pub machine: String,
+    /// Whether it has started after the pause, and needs one of its own.
+    pub is_late: bool,
     /// The name of its program.
     pub name: String,
     /// Its process id on the host.

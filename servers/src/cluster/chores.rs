@@ -170,6 +170,9 @@ impl Servers {
                 let now = moment(env).now;
                 self.site.recovery().checks.driver_started(now);
                 self.node.start_driver()?;
+                if std::mem::take(&mut self.site.run().has_paused_early) {
+                    super::inspection::show_processes(&self.site.inspection, &self.node, true);
+                }
             }
         }
         Ok(())

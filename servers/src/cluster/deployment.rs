@@ -112,6 +112,8 @@ pub(super) struct Run {
     /// The nodes that were killed for their upgrade, and whether one of them has then ended by itself.
     pub killed_for_upgrade: ReplicaSet,
     pub has_upgrade_failed: bool,
+    /// Whether the run has paused for a debugger before the start of the test or the driver.
+    pub has_paused_early: bool,
     /// Whether the steps have made an SDK repeat a random choice.
     pub has_repeated_draws: bool,
     /// What a sanitizer has just reported on each machine.

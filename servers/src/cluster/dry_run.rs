@@ -55,7 +55,7 @@ fn do_dry_run(cluster: &'static Cluster, end: Option<SetupEnd>) -> Result<DryRun
     let mut ended = begin;
     let mut has_passed = false;
     if cluster.keys.is_test {
-        has_passed = finish_test(&mut setup, None)?;
+        has_passed = finish_test(&mut setup, None, TEST_MAX)?;
         ended = setup.stage.now;
     }
     let work = last_work(&setup);
@@ -154,8 +154,8 @@ fn is_refused(setup: &Setup) -> bool {
 
 /// Returns whether the test has passed. Its failure shows in the runs, too, where it is a finding. If it asks for steps, it
 /// gets these. With `None`, the dry run ends there.
-fn finish_test(setup: &mut Setup, mut steps: Option<Vec<InputStep>>) -> Result<bool, String> {
-    let (limit, last) = (setup.stage.now + TEST_MAX, setup.stage.nodes.len() - 1);
+fn finish_test(setup: &mut Setup, mut steps: Option<Vec<InputStep>>, span: Time) -> Result<bool, String> {
+    let (limit, last) = (setup.stage.now + span, setup.stage.nodes.len() - 1);
     while setup.stage.now < limit {
         if let Some(test) = setup.stage.nodes[last].machine.wants_step() {
             let Some(step) = steps.as_mut().map(Vec::pop) else { return Ok(false) };
@@ -178,11 +178,7 @@ fn finish_test(setup: &mut Setup, mut steps: Option<Vec<InputStep>>) -> Result<b
     } else {
         "a command that never ends is a `driver`"
     };
-    Err(format!(
-        "without any fault, the test has not ended after {}{}\nhint: {hint}",
-        time(TEST_MAX),
-        setup.diagnosis()
-    ))
+    Err(format!("without any fault, the test has not ended after {}{}\nhint: {hint}", time(span), setup.diagnosis()))
 }
 
 /// Runs the cluster until the limit or the condition, and restarts its driver. A failure shows in the runs, too.
@@ -217,11 +213,14 @@ pub(super) fn is_repeatable(cluster: &'static Cluster) -> bool {
 pub(super) fn repetition(cluster: &'static Cluster) -> Option<Work> {
     let twice = || {
         let mut setup = set_up(cluster, Some(end_before_driver(cluster).ok()?)).ok()?;
-        finish_test(&mut setup, Some(InputStep::drawn(0, REHEARSED_STEPS))).ok()?;
+        let begin = setup.stage.now;
+        finish_test(&mut setup, Some(InputStep::drawn(0, REHEARSED_STEPS)), TEST_MAX).ok()?;
+        // Many tests hang on what their first attempt has left, and each process of a search would wait for that.
+        let span = TEST_MAX.min(3 * (setup.stage.now - begin) + 60 * SECOND);
         setup.seen.answers.clear();
         setup.start_driver().ok()?;
         let steps = InputStep::drawn(1, if cluster.keys.is_test { REHEARSED_STEPS } else { 0 });
-        let has_passed = finish_test(&mut setup, Some(steps)).ok()?;
+        let has_passed = finish_test(&mut setup, Some(steps), span).ok()?;
         let has_broken_check = setup.stage.nodes.iter().any(|node| node.work().has_broken_check);
         let depth = deepest(&setup.seen.answers, cluster.usual_nodes());
         has_passed.then(|| Work { depth, has_broken_check, ..last_work(&setup) })

@@ -10,6 +10,7 @@ use scenarios::described::{Inspection, NodeProcess};
 use sim::ReplicaId;
 use sim::base::time::SECOND;
 
+use super::node::Node;
 use super::shared::{BOOTED, EPOCH};
 use crate::kernel::{Effect, Ending, Machine, prepare};
 use crate::model::files::{Files, ROOT};
@@ -60,10 +61,11 @@ pub(super) fn copy_machine(inspection: &Inspection, machine: &mut Machine, node:
 }
 
 /// Shows the processes of these commands to a debugger, if there is one.
-pub(super) fn show_processes(inspection: &Inspection, machine: &Machine, node: ReplicaId, commands: &[u32]) {
+pub(super) fn show_processes(inspection: &Inspection, node: &Node, is_late: bool) {
     let Some(show) = inspection.process else { return };
-    for (name, process) in machine.real_processes(commands) {
-        show(&NodeProcess { node, name, id: process.id(), objects: process.objects() });
+    for (name, process) in node.machine.real_processes(&node.commands()) {
+        let machine = node.cluster.host_name(node.place.id);
+        show(&NodeProcess { machine, is_late, name, id: process.id(), objects: process.objects() });
     }
 }
 

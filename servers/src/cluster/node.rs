@@ -195,7 +195,7 @@ pub(super) enum Event {
 }
 
 pub(super) struct Node {
-    cluster: &'static Cluster,
+    pub cluster: &'static Cluster,
     shared: Shared,
     pub place: Place,
     machines: u8,

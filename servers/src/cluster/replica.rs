@@ -259,7 +259,8 @@ impl System for Servers {
 
     fn visit(&mut self, visit: Visit) {
         if visit == Visit::Pause {
-            inspection::show_processes(&self.site.inspection, &self.node.machine, self.id, &self.node.commands());
+            inspection::show_processes(&self.site.inspection, &self.node, false);
+            self.site.run().has_paused_early |= self.agenda.contains_key(&Chore::Drive);
         } else if visit == Visit::Stall {
             self.note_waits();
         } else {

@@ -127,13 +127,26 @@ fn payload(bytes: &[u8]) -> String {
     // Protocols such as PostgreSQL's have lengths between their words, whose bytes are mostly zeros.
     let odd = text.chars().filter(|it| is_binary(it) && *it != '\0').count();
     if has_word && odd * 2 <= text.chars().count() {
-        let escaped = |byte: &u8| if *byte == 0 { r"\0".into() } else { byte.escape_ascii().to_string() };
-        return format!("{} ({} bytes)", quoted(&start.iter().map(escaped).collect::<String>()), bytes.len());
+        return format!("{} ({} bytes)", quoted(&escaped(start)), bytes.len());
     }
     let dump: Vec<_> = bytes.iter().take(DUMP_MAX).map(|byte| format!(" {byte:02x}")).collect();
     let rest = if bytes.len() > DUMP_MAX { " \u{2026}" } else { "" };
     let (plural, comma) = (if bytes.len() == 1 { "" } else { "s" }, if bytes.is_empty() { "" } else { "," });
     format!("{} byte{plural}{comma}{}{rest}", bytes.len(), dump.concat())
+}
+
+/// If a payload begins with one letter or digit before other bytes, that is the type of a frame. It must not join the text at the
+/// end of the frame before it.
+fn escaped(bytes: &[u8]) -> String {
+    let begins_frame = |place: usize| {
+        bytes[place] == bytes[0] && [1, place + 1].iter().all(|next| bytes.get(*next).is_some_and(u8::is_ascii_control))
+    };
+    let shown = |(place, byte): (usize, &u8)| match byte {
+        0 => r"\0".into(),
+        _ if place > 0 && bytes[place - 1].is_ascii_graphic() && begins_frame(place) => format!("\\x{byte:02x}"),
+        _ => byte.escape_ascii().to_string(),
+    };
+    bytes.iter().enumerate().map(shown).collect()
 }
 
 fn quoted(words: &str) -> String {

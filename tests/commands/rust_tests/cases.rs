@@ -1,6 +1,13 @@
 //! Tests with the crate `vopr-test`, as a user writes them. `mod.rs` runs them, and says which have to fail.
 
-use std::net::UdpSocket;
+use std::cell::RefCell;
+use std::collections::{BTreeSet, HashMap};
+use std::io::{Read, Write};
+use std::net::{TcpListener, TcpStream, UdpSocket};
+use std::rc::Rc;
+use std::sync::atomic::AtomicU8;
+use std::sync::atomic::Ordering::Relaxed;
+use std::sync::{Arc, Mutex};
 use std::thread;
 use std::time::Duration;
 
@@ -180,8 +187,209 @@ fn hang() {
 fn unfinished() {
     store(true).run(|_| {
         add("store", 1);
-        if std::net::TcpStream::connect("store:1").is_err() {
+        if TcpStream::connect("store:1").is_err() {
             todo!()
         }
     });
+}
+
+/// Each node leads the term that it is given. A crash makes it report that again.
+fn elect(terms: [u64; 2]) -> Cluster<'static> {
+    let mut leaders = HashMap::new();
+    let node = move |host: Host| {
+        host.report(&terms[host.index()]);
+        serve(true)
+    };
+    Cluster::new().hosts("node", 2, node).runs(5).rule("one leader in a term", move |host, term: u64| {
+        assert_eq!(leaders.entry(term).or_insert(host.to_string()), host, "two nodes lead");
+    })
+}
+
+#[test]
+fn rule_holds() {
+    elect([1, 2]).run(|client| {
+        add("node-0", 1);
+        add("node-1", 1);
+        assert!(client.reports::<u64>().contains(&("node-1".into(), 2)));
+    });
+}
+
+#[test]
+fn rule_breaks() {
+    elect([1, 1]).run(|_| drop([add("node-0", 1), add("node-1", 1)]));
+}
+
+#[test]
+fn rule_of_another_type() {
+    elect([1, 2]).rule("never asked", |_, _: u32| panic!()).run(|_| drop(add("node-0", 1)));
+}
+
+#[test]
+fn shared_by_reference() {
+    let leaders = Arc::new(Mutex::new(Vec::new()));
+    let node = |host: Host| {
+        leaders.lock().unwrap().push(host.index());
+        serve(true)
+    };
+    Cluster::new().hosts("node", 2, node).runs(3).run(|_| drop(add("node-0", 1)));
+    assert!(leaders.lock().unwrap().len() <= 1);
+}
+
+#[test]
+fn shared_by_clone() {
+    let states = Rc::new(RefCell::new(vec![0]));
+    let own = states.clone();
+    let node = move |_| {
+        own.borrow_mut()[0] = 1;
+        serve(true)
+    };
+    Cluster::new().host("store", node).runs(3).run(|_| drop(add("store", 1)));
+    assert_eq!(states.borrow()[0], 0);
+}
+
+#[test]
+fn shared_atomic() {
+    let errors = AtomicU8::new(0);
+    let node = |_| {
+        errors.fetch_add(1, Relaxed);
+        serve(true)
+    };
+    Cluster::new().host("store", node).runs(3).run(|_| assert!(add("store", errors.load(Relaxed)).contains(&0)));
+}
+
+/// Reading is no mistake, and neither is the state of one host.
+#[test]
+fn shared_settings() {
+    let (name, settings, starts) = ("store".to_string(), Arc::new((true, vec![1_u8])), Mutex::new(0));
+    let node = |host: Host| {
+        *starts.lock().unwrap() += 1;
+        assert_eq!(host.name(), name);
+        let kept = settings.clone();
+        serve(kept.0)
+    };
+    Cluster::new().host(&name, node).runs(5).run(|_| drop(add(&name, settings.1[0])));
+}
+
+fn record_a_set(syncs: bool) {
+    store(syncs).history("set").run(|client| {
+        let mut session = client.session();
+        for number in 1..=3 {
+            let operation = session.invoke("add", number);
+            if try_to_add("store", number).is_ok() {
+                operation.ok();
+            }
+        }
+        client.restart("store");
+        let read = session.invoke("read", ());
+        read.returned(add("store", 0).into_iter().filter(|it| *it > 0).collect::<BTreeSet<_>>());
+    });
+}
+
+#[test]
+fn history_with_syncs() {
+    record_a_set(true);
+}
+
+#[test]
+fn history_without_syncs() {
+    record_a_set(false);
+}
+
+/// vopr's own faults may hide an answer, but never bring one through the test's.
+#[test]
+fn scripted_faults() {
+    nodes().runs(10).run(|client| {
+        add("first", 1);
+        client.cut("test", "node");
+        assert!(try_to_add("node-0", 1).is_err() && try_to_add("node-1", 1).is_err());
+        add("first", 2);
+        client.release("test", "node");
+        add("node-0", 3);
+        client.crash("first");
+        thread::sleep(5 * SECOND);
+        assert!(try_to_add("first", 4).is_err());
+        client.restart("first");
+        assert!(add("first", 5).contains(&2));
+        client.hold("test", "node-1");
+        let waiting = thread::spawn(|| add("node-1", 6));
+        thread::sleep(5 * SECOND);
+        assert!(!waiting.is_finished());
+        client.release("test", "node-1");
+        waiting.join().unwrap();
+    });
+}
+
+#[test]
+fn scripted_at_no_host() {
+    store(true).run(|client| {
+        add("store", 1);
+        client.crash("stor");
+    });
+}
+
+fn seconds() -> u64 {
+    std::time::UNIX_EPOCH.elapsed().unwrap().as_secs()
+}
+
+#[test]
+fn dates() {
+    let made = std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/made")).unwrap().parse().unwrap();
+    store(true).runs(2).run(move |_| assert!(add("store", 1).contains(&1) && seconds() >= made));
+    store(true)
+        .runs(2)
+        .date("2040-01-01")
+        .run(|_| assert!(add("store", 1).contains(&1) && seconds() / 86_400 == 25_567));
+}
+
+fn frames() -> Cluster<'static> {
+    let node = |_| {
+        for stream in TcpListener::bind("0.0.0.0:7000").unwrap().incoming() {
+            let _ = stream.unwrap().write_all(b"\x34\x09\x00\x02order-4\x34\x09\x00\x01order-5\xff");
+        }
+    };
+    Cluster::new().host("node", node)
+}
+
+fn read_frames(_: Host) {
+    let mut bytes = Vec::new();
+    while TcpStream::connect("node:7000").and_then(|mut it| it.read_to_end(&mut bytes)).is_err() {}
+    assert_eq!(bytes[3], 1, "the first frame is missing");
+}
+
+#[test]
+fn plain_frames() {
+    frames().run(read_frames);
+}
+
+#[test]
+fn decoded_frames() {
+    let numbers = |bytes: &[u8]| bytes.chunks_exact(11).map(|frame| frame[3]).collect::<Vec<_>>();
+    frames().decode(move |it| it.is_reply.then(|| format!("frames {:?}", numbers(&it.bytes)))).run(read_frames);
+}
+
+/// `MENDED` is a file of the package. With it, a rarer failure takes the place of the first.
+#[test]
+fn next_bug() {
+    store(false).runs(100).run(|_| {
+        for number in 1..6 {
+            let is_lost = add("store", number).len() < usize::from(number);
+            let is_mended = std::path::Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/MENDED")).exists();
+            assert!(!is_lost || is_mended, "the first bug");
+            assert!(!is_lost || std::time::UNIX_EPOCH.elapsed().unwrap().subsec_micros() % 3 != 2, "the second bug");
+            thread::sleep(SECOND / 20);
+        }
+    });
+}
+
+#[test]
+fn short_of_time() {
+    store(true).runs(1_000_000).time(SECOND).run(|_| drop(add("store", 1)));
+    crash_between_requests(store(true).runs(1_000_000).time(SECOND));
+}
+
+#[test]
+fn only_on_request() {
+    if std::env::var_os("SLOW_TESTS").is_some() {
+        store(true).run(|_| drop(add("store", 1)));
+    }
 }

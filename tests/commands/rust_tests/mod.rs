@@ -1,5 +1,7 @@
 //! Ordinary Rust tests with the crate `vopr-test`, built and run by Cargo.
 
+mod workspace;
+
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
@@ -92,7 +94,7 @@ fn the_failure_of_a_new_project_is_saved_survives_a_rebuild_and_passes_once_fixe
 }
 
 #[test]
-fn init_adds_the_test_to_a_package_and_changes_nothing_else() {
+fn init_adds_the_test_and_a_workflow_and_changes_nothing_else() {
     let here = directory();
     let init = || {
         let mut init = vopr(here.path(), "init --kind test --vopr-git https://example.com/vopr --vopr-rev 0a1b");
@@ -103,7 +105,15 @@ fn init_adds_the_test_to_a_package_and_changes_nothing_else() {
     fs::write(here.path().join("Cargo.toml"), "[package]").unwrap();
     let addition = "cargo add --dev vopr-test --git https://example.com/vopr --rev 0a1b\n";
     init().success().stdout(predicates::str::contains(addition));
-    assert!(here.path().join("tests/vopr.rs").is_file() && here.path().read_dir().unwrap().count() == 2);
+    assert!(here.path().join("tests/vopr.rs").is_file() && here.path().read_dir().unwrap().count() == 3);
+
+    fs::create_dir_all(here.path().join("top/.git")).unwrap();
+    fs::create_dir_all(here.path().join("top/a b")).unwrap();
+    fs::write(here.path().join("top/a b/Cargo.toml"), "[package]").unwrap();
+    vopr(&here.path().join("top/a b"), "init --kind test").assert().success();
+    let workflow = fs::read_to_string(here.path().join("top/.github/workflows/vopr.yml")).unwrap();
+    assert!(workflow.contains("VOPR_JOBS=4 cargo test --manifest-path 'a b/Cargo.toml' --test vopr"), "{workflow}");
+    assert_eq!(workflow.matches("path: \"**/debug/vopr-test/*/campaign\"").count(), 2, "restored and saved");
 }
 
 #[test]
@@ -207,4 +217,79 @@ fn a_hang_names_the_call_of_the_client_first_and_marks_no_loss() {
 fn unfinished_code_is_not_offered_as_an_expected_error() {
     let failed = says(&mut case("unfinished"), false, &["not yet implemented"]);
     assert!(!failed.contains("expected_errors"), "{failed}");
+}
+
+#[test]
+fn a_rule_sees_the_reports_of_all_hosts() {
+    says(&mut case("rule_holds"), true, &["races were not tried", "call `survives(1)`"]);
+    says(&mut case("rule_breaks"), false, &["one leader in a term", "reports `1`", "two nodes lead", "It is saved"]);
+    says(&mut case("rule_of_another_type"), false, &["made and read a report of the type `u32`"]);
+}
+
+#[test]
+fn state_that_machines_seem_to_share_is_refused() {
+    for name in ["shared_by_reference", "shared_by_clone", "shared_atomic"] {
+        says(&mut case(name), false, &["has not tested", "state that the test shares", "`Cluster::rule`"]);
+    }
+    says(&mut case("shared_settings"), true, &[]);
+}
+
+#[test]
+fn a_recorded_history_is_checked() {
+    says(&mut case("history_with_syncs"), true, &[]);
+    says(&mut case("history_without_syncs"), false, &["invokes `add ", "the test restarts store", "It is saved"]);
+}
+
+#[test]
+fn scripted_faults_last_until_the_test_ends_them_and_get_others_on_top() {
+    let summary = says(&mut case("scripted_faults"), true, &["injected faults"]);
+    assert!(!summary.contains("with 0 injected"), "{summary}");
+    says(&mut case("scripted_at_no_host"), false, &["has not tested", "there is no host `stor`"]);
+}
+
+#[test]
+fn clocks_begin_after_now_or_at_the_date_of_the_test() {
+    fs::write(store().join("made"), std::time::UNIX_EPOCH.elapsed().unwrap().as_secs().to_string()).unwrap();
+    says(&mut case("dates"), true, &[]);
+}
+
+#[test]
+fn a_binary_message_has_its_bytes_or_the_words_of_the_decoder() {
+    says(&mut case("plain_frames"), false, &[r"`4\t\0\x02order-4\x34\t\0\x01order-5\xff` (23 bytes)"]);
+    says(&mut case("decoded_frames"), false, &["(port 7000): `frames [2, 1]`"]);
+}
+
+#[test]
+fn a_second_bug_is_told_and_saved_and_a_saved_file_needs_no_cluster_file() {
+    says(&mut case("next_bug"), false, &["the first bug"]);
+    fs::remove_dir_all(format!("{FOLDER}/target/debug/vopr-test/store.cases.next_bug")).unwrap();
+    let with_file = |arguments: &str| {
+        let mut vopr = vopr(store(), arguments);
+        vopr.arg(&saved("next_bug")[0]).env("CARGO_TARGET_DIR", format!("{FOLDER}/target"));
+        vopr.env("CARGO_PROFILE_DEV_DEBUG", "false").env("TMPDIR", FOLDER);
+        vopr
+    };
+    assert!(stdout(&mut with_file("repro"), 1).contains("the same violation and the same digest"));
+    let shown = stdout(&mut with_file("show"), 0);
+    assert!(shown.contains("next_bug in cases\nhosts      store\n") && !shown.contains("workload"), "{shown}");
+    let paused = with_file("repro --break-at 2").assert().code(1);
+    let told = String::from_utf8_lossy(&paused.get_output().stderr);
+    assert!(
+        ["store", "test"].iter().all(|it| told.lines().any(|line| line.starts_with(it) && line.contains(": gdb ")))
+    );
+
+    fs::write(store().join("MENDED"), "").unwrap();
+    says(&mut case("next_bug"), false, &["test panics at", "the second bug", "Fault, action 1 of 1", "It is saved"]);
+    assert_eq!(saved("next_bug").len(), 2);
+    says(&mut case("next_bug"), false, &["still fails", "the second bug"]);
+}
+
+#[test]
+fn a_search_ends_at_its_time() {
+    says(&mut case("short_of_time"), true, &["target swarm", "own_faults"]);
+}
+
+#[test]
+fn a_test_that_returns_before_run_on_its_machines_is_told_why() {
+    says(case("only_on_request").env("SLOW_TESTS", "1"), false, &["returned before `run`", "inherits no variable"]);
 }

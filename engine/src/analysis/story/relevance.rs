@@ -14,6 +14,7 @@ use crate::systems::Engine;
 pub(super) const NAMED: u32 = 90;
 const REMARK: u32 = 86;
 const ERROR: u32 = 84;
+const WARNING: u32 = 82;
 const MISHAP: u32 = 80;
 const RARE: u32 = 70;
 /// The weights of the entries next to a fault, to the violation and to the end. Each further entry has `FADING` less.
@@ -72,8 +73,9 @@ fn raise_rare_lines(entries: &mut [StoryEntry]) {
     }
     let rare = sorts.into_values().filter(|lines| lines.len() <= RARE_MAX && lines[0].at > START);
     let mut rare: Vec<_> = rare.flatten().collect();
-    rare.sort_by_key(|entry| std::cmp::Reverse(entry.place));
-    rare.into_iter().take(RARE_LINES_MAX).for_each(|entry| entry.weight = entry.weight.max(RARE));
+    let weight = |entry: &StoryEntry| if entry.text.contains("WARN") { WARNING } else { RARE };
+    rare.sort_by_key(|entry| std::cmp::Reverse((weight(entry), entry.place)));
+    rare.into_iter().take(RARE_LINES_MAX).for_each(|entry| entry.weight = entry.weight.max(weight(entry)));
 }
 
 /// A sort of line that begins after a fault, and whose last one is worth telling, is a symptom that lasts. Its first

@@ -49,7 +49,7 @@ pub(super) struct Servers {
 }
 
 impl Mutator {
-    fn has_test(&self) -> bool {
+    pub(super) fn has_test(&self) -> bool {
         roster_of(&self.choice.scenarios()[0]).is_some_and(|it| it.has_test)
     }
 

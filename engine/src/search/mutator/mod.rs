@@ -309,7 +309,11 @@ impl Mutator {
             return self.mutate_plan(data, size.min(of_plan), of_plan, seed, bytes);
         }
         let (draw, is_on) = (&mut Draw::new(seed.into(), steps::NAME), !self.without.contains(&steps::NAME));
-        let own = self.steps.plan(draw).map(|plan| codec::encode(&plan)).filter(|plan| is_on && plan.len() <= of_plan);
+        let own = self
+            .steps
+            .plan(self.has_test(), draw)
+            .map(|plan| codec::encode(&plan))
+            .filter(|plan| is_on && plan.len() <= of_plan);
         let varies = own.is_some() || is_on && draw.chance(50);
         let plan = own.unwrap_or_else(|| {
             let size = split_input(&data[..size]).0.len().min(of_plan);

@@ -155,12 +155,13 @@ impl Steps {
     }
 
     /// The plan of a run that is about its steps, if one is due: that of a discovery, or for servers one without faults.
-    pub(super) fn plan(&self, draw: &mut Draw) -> Option<Plan> {
+    /// A test is written to meet faults, so it gets few of those.
+    pub(super) fn plan(&self, has_test: bool, draw: &mut Draw) -> Option<Plan> {
         let is_due = draw.chance(SHARES[usize::from(self.barren_runs > PATIENCE)]);
         let mut plan = open_ended(&self.rare(draw).filter(|_| is_due)?.plan);
         plan.actions.truncate(plan.actions.iter().position(is_branch).unwrap_or(usize::MAX));
         plan.actions.retain(|action| !super::traffic::is_costly(action));
-        if self.taken_max.is_none() && draw.chance(70) {
+        if self.taken_max.is_none() && draw.chance(if has_test { 10 } else { 70 }) {
             (plan.bare, plan.actions) = (true, Vec::new());
         }
         Some(Plan { seed: any_seed(draw), ..plan })

@@ -9,12 +9,20 @@ use scenarios::described::NodeProcess;
 
 /// Prints the command that attaches gdb to a process.
 pub(super) fn offer(process: &NodeProcess) {
-    let NodeProcess { node, name, id, .. } = process;
+    let NodeProcess { machine, name, id, is_late, .. } = process;
     let command = match write_script(process) {
         Ok(script) => format!("gdb -q -x {}", format::path_argument(&script)),
         Err(error) => format!("no script for gdb can be written: {error}"),
     };
-    terminal::tell(&format!("{node}, {}, process {id}: {command}", format::printable(name)));
+    let start = if *is_late { " starts only now" } else { "" };
+    terminal::tell(&format!(
+        "{}{start}, {}, process {id}: {command}",
+        format::printable(machine),
+        format::printable(name)
+    ));
+    if *is_late {
+        wait();
+    }
 }
 
 /// vopr maps the program itself, so gdb has to be told where the symbols are. Signals carry each system call to vopr.
