@@ -22,17 +22,29 @@ mod rust_test {
     }
     //@ rust-tests 1
 
-    fn read(_: &str) {}
-    fn get(_: &str, _: &str) -> String { String::new() }
-    fn put(_: &str, _: &str, _: &str) {}
-    fn further_tests() {
-        use vopr_test::Fault;
+    fn rule() {
+        use std::collections::HashMap;
         //@ rust-tests 2
+    }
+    enum Error { Refused, Timeout }
+    struct Store;
+    impl Store {
+        async fn put(&self, _: u8) -> Result<(), Error> { Ok(()) }
+    }
+    async fn history(client: Host, store: Store) {
+        use Error::{Refused, Timeout};
+        //@ rust-tests 3
+    }
+    fn script(client: Host, put: fn(&str, &str, &str)) {
         //@ rust-tests 4
     }
-    mod steps {
-        use vopr_test::Host;
-        //@ rust-tests 3
+    #[derive(Debug)]
+    struct Frame;
+    impl Frame {
+        fn parse(_: &[u8]) -> Result<Frame, ()> { Ok(Frame) }
+    }
+    fn decoder(cluster: Cluster<'_>) -> Cluster<'_> {
+        //@ rust-tests 5
     }
 }
 
