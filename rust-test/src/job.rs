@@ -9,7 +9,7 @@ use std::{env, fmt, panic};
 
 const PREFIX: &str = "vopr-job:";
 /// The exit code of a panic.
-pub(crate) const FAILED: i32 = 101;
+const FAILED: i32 = 101;
 
 thread_local! {
     static IS_CATCHING: Cell<bool> = const { Cell::new(false) };

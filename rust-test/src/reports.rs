@@ -5,14 +5,14 @@
 
 use std::any::type_name;
 use std::collections::BTreeSet;
+use std::env;
 use std::fs::File;
 use std::io::{Read, Seek, SeekFrom, Write};
-use std::{env, process};
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use crate::job::{self, FAILED, mistake, tell};
+use crate::job::{self, mistake, tell};
 
 const FILE: &str = "VOPR_SHARED_NOTES";
 /// The summary of a search has a property whose message begins so for each type of report.
@@ -34,7 +34,6 @@ impl Rule {
     fn apply(&mut self, Line { host, json, .. }: &Line) {
         if let Err(why) = job::caught(|| (self.check)(host, json)) {
             tell(&format!("always_or_unreachable 0 {}\t{host} reports `{json:.200}`, and {why}", self.name));
-            process::exit(FAILED);
         }
     }
 }

@@ -64,7 +64,8 @@ impl Servers {
             return false;
         }
         // A file with `expected_errors` says that its test can run twice.
-        let may = keys.expected_errors.is_some() || dry_run::is_repeatable(self.site.cluster);
+        // A history that has each value twice could not be checked.
+        let may = keys.expected_errors.is_some() || keys.history.is_none() && dry_run::is_repeatable(self.site.cluster);
         if !may && !self.with_test(|test| test.has_asked()) {
             self.remark(UNCHECKED);
         }

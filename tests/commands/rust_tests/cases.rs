@@ -291,6 +291,11 @@ fn history_with_syncs() {
 }
 
 #[test]
+fn empty_history() {
+    store(true).history("set").run(|_| drop(add("store", 1)));
+}
+
+#[test]
 fn history_without_syncs() {
     record_a_set(false);
 }

@@ -237,6 +237,7 @@ fn state_that_machines_seem_to_share_is_refused() {
 #[test]
 fn a_recorded_history_is_checked() {
     says(&mut case("history_with_syncs"), true, &[]);
+    says(&mut case("empty_history"), false, &["has not passed", "history decides nothing"]);
     says(&mut case("history_without_syncs"), false, &["invokes `add ", "the test restarts store", "It is saved"]);
 }
 

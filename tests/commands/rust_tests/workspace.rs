@@ -57,10 +57,11 @@ fn workspace(name: &str) -> PathBuf {
     let top = Path::new(FOLDER).join(name);
     let _ = fs::remove_dir_all(&top);
     let manifest = format!(
-        "package = {{ name = '{name}', edition = '2024' }}\nlib.name = 'shop'\ndev-dependencies.native.path = 'native'\n\
-         dev-dependencies.vopr-test.path = '{}'\n[workspace]\nmembers = ['other']\nexclude = ['native']\n",
+        "package = {{ name = '{name}', edition = '2024' }}\nlib.name = 'shop'\ndev-dependencies.native.path = 'of-{name}'\n\
+         dev-dependencies.vopr-test.path = '{}'\n[workspace]\nmembers = ['other']\nexclude = ['of-{name}']\n",
         root().join("rust-test").display()
     );
+    // The workspaces share a target folder, in which Cargo knows a dependency by its relative path.
     for (file, text) in [
         ("Cargo.toml", &*manifest),
         ("Cargo.lock", include_str!("../../../Cargo.lock")),
@@ -68,9 +69,9 @@ fn workspace(name: &str) -> PathBuf {
         ("tests/all.rs", TESTS),
         ("other/Cargo.toml", "package = { name = 'other', edition = '2024' }\nfeatures.extra = []\n"),
         ("other/src/lib.rs", ""),
-        ("native/Cargo.toml", "package = { name = 'native', edition = '2024' }\n"),
-        ("native/build.rs", BUILD),
-        ("native/src/lib.rs", "unsafe extern \"C\" { pub safe fn answer() -> u8; }"),
+        (&format!("of-{name}/Cargo.toml"), "package = { name = 'native', edition = '2024' }\n"),
+        (&format!("of-{name}/build.rs"), BUILD),
+        (&format!("of-{name}/src/lib.rs"), "unsafe extern \"C\" { pub safe fn answer() -> u8; }"),
     ] {
         fs::create_dir_all(top.join(file).parent().unwrap()).unwrap();
         fs::write(top.join(file), text).unwrap();
