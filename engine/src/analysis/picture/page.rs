@@ -36,7 +36,10 @@ pub fn figure(picture: &Picture, id: &str) -> Markup {
             }
         }
         @if !listed.is_empty() { details {
-            summary { "A table of " (listed.len()) @if listed.len() < picture.total { " of the " (picture.total) } " operations" }
+            summary {
+                "A table of " (listed.len()) @if listed.len() < picture.total { " of the " (picture.total) }
+                @if picture.total == 1 { " operation" } @else { " operations" }
+            }
             div.history-calls tabindex="0" role="region" aria-label="Operations" { table {
                 thead { tr { th { "#" } th { "who" } th { "operation" } th { "outcome" } th { "when" } } }
                 tbody {

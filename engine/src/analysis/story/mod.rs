@@ -18,7 +18,7 @@ use sim::{Case, Observation, ReplicaId, Seen, Time, Violation};
 
 use crate::systems::{Engine, Wording};
 pub(crate) use lines::PANIC;
-pub(crate) use packets::{Labels, Packet};
+pub(crate) use packets::{Label, Labels, Packet};
 
 /// Something that happened at one machine.
 #[derive(Clone, Debug)]

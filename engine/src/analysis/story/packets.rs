@@ -34,6 +34,11 @@ impl Packet {
         self.was_dropped && self.took.is_none()
     }
 
+    /// That a connection opens and closes says nothing beside its data.
+    fn is_routine(&self, words: &str) -> bool {
+        words == "close" || words == "connect" && self.mishap().is_none()
+    }
+
     /// What went wrong on its way.
     pub(crate) fn mishap(&self) -> Option<String> {
         let late =
@@ -130,12 +135,7 @@ pub(super) fn entries(engine: &Engine) -> Vec<StoryEntry> {
             whole.was_dropped |= packet.was_dropped;
         }
     }
-    // That a connection opens and closes says nothing beside its data.
-    let is_routine = |entry: &StoryEntry| match &*entry.text {
-        "connect" => entry.packet().is_some_and(|packet| packet.mishap().is_none()),
-        text => text == "close",
-    };
-    entries.retain(|entry| !is_routine(entry));
+    entries.retain(|entry| !entry.packet().is_some_and(|packet| packet.is_routine(&entry.text)));
     entries
 }
 
@@ -151,21 +151,35 @@ pub(super) fn emphasize(entries: &mut [StoryEntry], case: &Case) {
     }
 }
 
-/// The channel and the content of what one machine sent to another in one event.
+/// What a drawing says about a message.
+#[derive(Clone, Debug)]
+pub(crate) struct Label {
+    /// It takes the place of the message's kind.
+    pub channel: Option<String>,
+    pub words: String,
+    /// Whether it is part of a stream, whose receiver sees no copies.
+    pub is_in_stream: bool,
+    /// How long it took until any transmission arrived, on the clock of the machines.
+    pub took: Option<Time>,
+}
+
+/// The labels of messages, by the places of the observations that send them.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Labels(BTreeMap<(u64, u8, u8), (String, String)>);
+pub(crate) struct Labels(BTreeMap<usize, Label>);
 
 impl Labels {
-    pub(crate) fn of(engine: &Engine) -> Labels {
-        let mut labels = BTreeMap::<_, (String, String)>::new();
-        for Sent { note, packet, words, .. } in transmissions(engine).filter(|sent| !sent.words.is_empty()) {
-            let label = labels.entry((note.event, note.replica.0, packet.to.0));
-            label.and_modify(|(_, all)| all.extend([", ", words])).or_insert((packet.channel, words.into()));
-        }
-        Labels(labels)
+    /// Only the first packet of a message has one. Acknowledgements and repetitions would look like duplicates.
+    pub(crate) fn of(engine: &Engine, has_channels: bool) -> Labels {
+        let clock = engine.wording().clock;
+        let said = pieces(engine).into_iter().filter(|it| !it.words.is_empty() && !it.packet.is_routine(it.words));
+        let label = |Sent { note, part, packet, words, .. }: Sent<'_>| {
+            let (channel, took) = (has_channels.then_some(packet.channel), packet.took.map(|took| clock.of(took)));
+            (note.place, Label { channel, words: words.into(), is_in_stream: part.is_some(), took })
+        };
+        Labels(said.map(label).collect())
     }
 
-    pub(crate) fn get(&self, event: u64, from: u8, to: u8) -> Option<&(String, String)> {
-        self.0.get(&(event, from, to))
+    pub(crate) fn get(&self, place: usize) -> Option<&Label> {
+        self.0.get(&place)
     }
 }

@@ -4,6 +4,7 @@ use maud::{Markup, html};
 use sim::Outcome;
 
 use crate::analysis::picture::{self, Picture};
+use crate::analysis::story::Labels;
 use crate::analysis::timeline::machines::Machines;
 use crate::analysis::timeline::model::{MarkKind, State, Timeline};
 use crate::analysis::timeline::text::Show;
@@ -24,6 +25,7 @@ pub struct Drawings {
     replicas_tell_more: bool,
     /// What servers sent and logged, or the replicas of a black box that describes its messages.
     servers: Option<Machines>,
+    labels: Labels,
 }
 
 impl Drawings {
@@ -41,7 +43,8 @@ impl Drawings {
             });
         let has_content = engine.system().is_described() || !replicas_tell_more && engine.packets().next().is_some();
         let servers = has_content.then(|| Machines::of(&kmb.case, engine, outcome));
-        Drawings { history: clients::picture(&timeline, engine), timeline, replicas_tell_more, servers }
+        let labels = Labels::of(engine, has_content);
+        Drawings { history: clients::picture(&timeline, engine), timeline, replicas_tell_more, servers, labels }
     }
 
     /// Whether the history is the first thing to look at. It is, unless the violation is about the replicas' own reports.
@@ -90,10 +93,10 @@ impl Drawings {
     /// The drawings for a page that includes the styles and the script. `id` is unique in the page.
     pub fn figures(&self, id: &str) -> Markup {
         if let Some(servers) = &self.servers {
-            return servers.figures(&self.shown(), &self.history, id);
+            return servers.figures(&self.shown(), &self.history, id, &self.labels);
         }
         let history = picture::page::figure(&self.history, &format!("{id}-history"));
-        let replicas = page::figure(&self.timeline, id);
+        let replicas = page::labelled_figure(&self.timeline, id, &self.labels);
         html! {
             @if self.history_leads() {
                 h3 { "What the clients saw" } (history)

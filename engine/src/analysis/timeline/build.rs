@@ -397,7 +397,19 @@ impl<'a> Builder<'a> {
             Observation::Dropped { to, kind, why: why @ sim::protocol::observation::DropReason::Silenced } => {
                 let (from, to, sent, event, lie) = (id.0, to.0, seen.at, seen.event, lane.lie.take());
                 let (end, lost, copy) = (Some(sent), Some(why), false);
-                self.messages.push(Message { from, to, kind, sent, event, end, lost, lie, copy, faint: false });
+                self.messages.push(Message {
+                    from,
+                    to,
+                    kind,
+                    sent,
+                    event,
+                    end,
+                    lost,
+                    lie,
+                    copy,
+                    faint: false,
+                    place: index,
+                });
             }
             Observation::Sent { to, kind } => {
                 let lie = lane.lie.take();
@@ -417,7 +429,19 @@ impl<'a> Builder<'a> {
                     });
                     let (from, to, sent, event, lie) = (id.0, to.0, seen.at, seen.event, lie.clone());
                     let end = end.map(|end| end.at);
-                    self.messages.push(Message { from, to, kind, sent, event, end, lost, lie, copy, faint: false });
+                    self.messages.push(Message {
+                        from,
+                        to,
+                        kind,
+                        sent,
+                        event,
+                        end,
+                        lost,
+                        lie,
+                        copy,
+                        faint: false,
+                        place: index,
+                    });
                 }
             }
             _ => {}

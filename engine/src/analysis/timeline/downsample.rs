@@ -66,7 +66,19 @@ mod tests {
 
     fn message(kind: MessageKind, sent: u64) -> Message {
         let end = Some(sent + 1);
-        Message { from: 0, to: 1, kind, sent, event: sent, end, lost: None, lie: None, copy: false, faint: false }
+        Message {
+            from: 0,
+            to: 1,
+            kind,
+            sent,
+            event: sent,
+            end,
+            lost: None,
+            lie: None,
+            copy: false,
+            faint: false,
+            place: 0,
+        }
     }
 
     /// This number of messages of each kind, one per nanosecond, and a violation at this time.

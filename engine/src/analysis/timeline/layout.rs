@@ -81,6 +81,8 @@ pub(super) struct Layout {
     /// The top of the faults.
     pub(super) top: f64,
     pub(super) faults: Vec<FaultRow>,
+    /// The top of the violation's flag.
+    pub(super) flag_top: f64,
     pub(super) lanes_top: f64,
     pub(super) lanes_bottom: f64,
     replicas: Vec<u8>,
@@ -102,7 +104,9 @@ impl Layout {
         };
         let top = if alone { HEADING_TOP + heading.len() as f64 * HEADING_LINE - 4.0 } else { 4.0 };
         let (faults, faults_bottom) = faults(timeline, &scale, top);
-        let lanes_top = faults_bottom + 30.0;
+        // A page may be so narrow that the flag is as wide as the axis, so it gets a line of its own.
+        let has_flag_line = !alone && timeline.finding.is_some();
+        let (flag_top, lanes_top) = (faults_bottom + 12.0, faults_bottom + if has_flag_line { 50.0 } else { 30.0 });
         let lanes_bottom = lanes_top + LANE * timeline.lanes.len() as f64;
         let clients = timeline.requests.iter().map(|request| request.client + 1).max().unwrap_or(0).min(CLIENTS_MAX);
         let clients_bottom = lanes_bottom + if clients > 0 { f64::from(clients) * CLIENT + 12.0 } else { 0.0 };
@@ -115,6 +119,7 @@ impl Layout {
             heading,
             top,
             faults,
+            flag_top,
             lanes_top,
             lanes_bottom,
             replicas: timeline.lanes.iter().map(|lane| lane.replica).collect(),

@@ -15,7 +15,6 @@ use crate::systems::Engine;
 pub(super) struct Machines {
     /// Its times are on the clock of the machines, like those of the timeline that is drawn with it.
     story: Story,
-    labels: Labels,
     history_leads: bool,
 }
 
@@ -29,7 +28,7 @@ impl Machines {
         let mut story = Story::of(case, engine, violation, u64::MAX);
         story.entries.iter_mut().for_each(|entry| entry.at = clock.of(entry.at));
         story.faults = story.faults.into_iter().map(|(at, event)| (clock.of(at), event)).collect();
-        Machines { story, labels: Labels::of(engine), history_leads: is_seen && engine.calls().is_some() }
+        Machines { story, history_leads: is_seen && engine.calls().is_some() }
     }
 
     pub(super) fn text(&self, timeline: &Timeline, history: &Picture, width: usize, show: Show) -> String {
@@ -53,12 +52,18 @@ impl Machines {
         Sequence::new(timeline, &self.story, BRIEF).drawing(true).into_string() + "\n"
     }
 
-    pub(super) fn figures(&self, timeline: &Timeline, history: &Picture, id: &str) -> Markup {
+    pub(super) fn figures(&self, timeline: &Timeline, history: &Picture, id: &str, labels: &Labels) -> Markup {
         let clients =
             html! { h3 { "What the clients saw" } (picture::page::figure(history, &format!("{id}-history"))) };
         let [brief, full] = [BRIEF, FULL].map(|most| Sequence::new(timeline, &self.story, most));
         let mut scaled = timeline.clone();
-        scaled.messages.retain(|it| self.labels.get(it.event, it.from, it.to).is_some());
+        scaled.messages.retain_mut(|message| {
+            let Some(label) = labels.get(message.place) else { return false };
+            if let Some(took) = label.took.filter(|_| label.is_in_stream) {
+                (message.end, message.lost) = (Some(message.sent + took), None);
+            }
+            !(message.copy && label.is_in_stream)
+        });
         scaled.bound(svg::MESSAGES_MAX, svg::MARKS_MAX);
         html! {
             @if self.history_leads { (clients) }
@@ -72,7 +77,7 @@ impl Machines {
             }
             @if !self.history_leads && !history.calls.is_empty() { (clients) }
             h3 { "The machines and their messages, to scale" }
-            (page::labelled_figure(&scaled, id, &self.labels))
+            (page::labelled_figure(&scaled, id, labels))
         }
     }
 }

@@ -16,6 +16,7 @@ mod both;
 pub mod build;
 mod clients;
 pub mod downsample;
+mod fields;
 mod ladder;
 mod layout;
 mod machines;

@@ -279,6 +279,9 @@ pub struct Message {
     /// Whether it is hidden by default because the run is too dense.
     #[serde(skip)]
     pub faint: bool,
+    /// The place of the observation that sends it.
+    #[serde(skip)]
+    pub place: usize,
 }
 
 impl Message {

@@ -71,16 +71,16 @@ pub fn figure(timeline: &Timeline, id: &str) -> Markup {
     labelled_figure(timeline, id, &Labels::default())
 }
 
-/// The same with the ports and the contents of the messages of servers.
+/// The same with the contents of the messages.
 pub(super) fn labelled_figure(timeline: &Timeline, id: &str, labels: &Labels) -> Markup {
     let mut drawn = timeline.clone();
     if drawn.messages.len() > svg::MESSAGES_MAX {
         drawn.keep_relevant();
     }
     drawn.bound(svg::MESSAGES_MAX, svg::MARKS_MAX);
-    let label = |message: &Message| labels.get(message.event, message.from, message.to);
+    let label = |message: &Message| labels.get(message.place)?.channel.as_ref();
     let mut channels = BTreeMap::<_, usize>::new();
-    for (channel, _) in drawn.messages.iter().filter_map(label) {
+    for channel in drawn.messages.iter().filter_map(label) {
         *channels.entry(channel.clone()).or_default() += 1;
     }
     let kinds = MessageKind::ALL.into_iter().filter_map(|kind| {
@@ -101,6 +101,14 @@ pub(super) fn labelled_figure(timeline: &Timeline, id: &str, labels: &Labels) ->
                 }
                 button type="button" data-command="previous" title="Key: p" { "previous" }
                 button type="button" data-command="next" title="Key: n" { "next" }
+                @if !drawn.messages.is_empty() {
+                    label { "messages of " select data-lane {
+                        option value="" { "all" }
+                        @for lane in &drawn.lanes {
+                            option value=(lane.replica) { (timeline.wording().machine(lane.replica)) }
+                        }
+                    } }
+                }
                 label { "colours " select data-timeline-theme {
                     option value="auto" { "as the system" } option value="light" { "light" } option value="dark" { "dark" }
                 } }
@@ -116,6 +124,12 @@ pub(super) fn labelled_figure(timeline: &Timeline, id: &str, labels: &Labels) ->
             } }
             div { (svg::labelled(&drawn, id, labels)) }
             div.timeline-tip role="status" hidden {}
+            // For the labels that have no room in the drawing.
+            ol.timeline-faults hidden {
+                @for fault in drawn.faults.iter().filter(|fault| fault.at.is_some()) {
+                    li value=(fault.number) { (fault.words) @if fault.skipped.is_some() { " (skipped)" } }
+                }
+            }
             (svg::key(&drawn))
             @if drawn.left_out > 0 {
                 p { (drawn.left_out) " things too many are left out: --time-range shows less of the run" }
@@ -148,7 +162,8 @@ fn heading(timeline: &Timeline) -> Markup {
 fn help() -> Markup {
     html! {
         p {
-            "In the drawing to scale: drag to move, " kbd { "Ctrl" } " and the wheel or two fingers to zoom. With the drawing focused: "
+            "In the drawing to scale: click a lane to see only its messages, drag to move, "
+            kbd { "Ctrl" } " and the wheel or two fingers to zoom. With the drawing focused: "
             kbd { "+" } " " kbd { "-" } " zoom, " kbd { "\u{2190}" } " " kbd { "\u{2192}" } " move, " kbd { "0" } " the whole run, "
             kbd { "n" } " " kbd { "p" } " one event on or back, " kbd { "v" } " the violation."
         }

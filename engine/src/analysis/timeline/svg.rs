@@ -10,10 +10,10 @@ use sim::{MessageKind, Time};
 
 use crate::analysis::picture::shortened;
 use crate::analysis::picture::svg::Drawing;
-use crate::analysis::story::Labels;
-use crate::analysis::timeline::layout;
+use crate::analysis::story::{Label, Labels};
 use crate::analysis::timeline::layout::{BAR, CLIENT, Form, LANE, Layout, N, RIGHT, WIDTH};
 use crate::analysis::timeline::model::{Fault, Finding, Lane, Mark, MarkKind, Message, Request, Span, State, Timeline};
+use crate::analysis::timeline::{fields, layout};
 use crate::base::format;
 use crate::base::row::milliseconds;
 
@@ -72,7 +72,7 @@ pub fn embedded(timeline: &Timeline, id: &str) -> Markup {
     labelled(timeline, id, &Labels::default())
 }
 
-/// The same with the ports and the contents of the messages of servers.
+/// The same with the contents of the messages.
 pub(super) fn labelled(timeline: &Timeline, id: &str, labels: &Labels) -> Markup {
     let mut timeline = timeline.clone();
     timeline.bound(MESSAGES_MAX, MARKS_MAX);
@@ -109,7 +109,8 @@ fn drawing(timeline: &Timeline, id: &str, layout: &Layout, labels: &Labels) -> M
                 }
             }
             @for (index, lane) in timeline.lanes.iter().enumerate() {
-                rect.lane x="0" y=(N(layout.lane(index))) width="100%" height=(N(LANE - 6.0)) rx="4" {}
+                rect.lane data-lane=[layout.answers.then_some(lane.replica)] x="0" y=(N(layout.lane(index)))
+                    width="100%" height=(N(LANE - 6.0)) rx="4" {}
                 text.name x="10" y=(N(layout.bar(index) + 17.0)) { (shortened(&layout.replica(index), 10)) }
                 @if lane.liar { text.name.liar x="10" y=(N(layout.bar(index) + 32.0)) { "lies" } }
             }
@@ -349,14 +350,19 @@ fn arrow(message: &Message, timeline: &Timeline, id: &str, layout: &Layout, labe
     let y2 = if there { y2 } else { y1 + (y2 - y1) * 0.5 };
     let end = message.end.unwrap_or(timeline.to);
     let (x1, x2) = (layout.scale.place(message.sent), layout.scale.place(end));
-    let label = labels.get(message.event, message.from, message.to);
-    let kind = label.map_or_else(|| layout.wording.message(message.kind), |(channel, _)| channel.clone());
+    let label = labels.get(message.place);
+    let channel = label.and_then(|label| label.channel.clone());
+    let has_channel = channel.is_some();
+    let kind = channel.unwrap_or_else(|| layout.wording.message(message.kind));
     let what = match label {
-        Some((_, content)) => {
-            shortened(&format!("{} to {}, {kind}: {content}", layout.replica(from), layout.replica(to)), 300)
+        Some(Label { words, .. }) if has_channel => {
+            shortened(&format!("{} to {}, {kind}: {words}", layout.replica(from), layout.replica(to)), 300)
         }
-        None => format!("{kind} from replica {} to {}", message.from, message.to),
+        _ => format!("{kind} from replica {} to {}", message.from, message.to),
     };
+    let content = label.filter(|_| !has_channel).map_or_default(|label| format!("; {}", fields::brief(&label.words)));
+    let is_hidden = message.faint || !message.is_relevant() && !has_channel;
+    let ends = layout.answers.then(|| format!("{} {}", message.from, message.to));
     let family = message.family();
     let outcome = match (message.lost, message.end) {
         (Some(why), _) => format!("lost ({})", format::spaced(&format!("{why:?}"))),
@@ -366,10 +372,11 @@ fn arrow(message: &Message, timeline: &Timeline, id: &str, layout: &Layout, labe
     let copy = if message.copy { ", second copy" } else { "" };
     let lie = message.lie.as_ref().map_or_default(|lie| format!("; {lie}"));
     html! {
-        g.message.(family).lost[message.lost.is_some()].hidden[layout.answers && (message.faint || !message.is_relevant() && label.is_none())] data-faint[message.faint] data-kind=[layout.answers.then_some(&kind)] data-t=[layout.time(message.sent)] {
+        g.message.(family).lost[message.lost.is_some()].hidden[layout.answers && is_hidden] data-ends=[ends]
+            data-faint[message.faint] data-kind=[layout.answers.then_some(&kind)] data-t=[layout.time(message.sent)] {
             title {
                 (milliseconds(message.sent)) " ms: " (what) (copy) ", "
-                (outcome) (lie)
+                (outcome) (lie) (content)
             }
             line.arrow data-a=[layout.data(x1)] data-b=[layout.data(x2)] x1=(N(x1)) y1=(N(y1)) x2=(N(x2)) y2=(N(y2))
                 marker-end=[there.then(|| format!("url(#{id}-{family})"))] {}
@@ -434,7 +441,7 @@ fn commits(lane: &Lane, index: usize, layout: &Layout) -> Markup {
 
 fn finding(finding: &Finding, timeline: &Timeline, layout: &Layout) -> Markup {
     let x = layout.scale.place(finding.at);
-    let (top, bottom) = (layout.lanes_top - 18.0, layout.lanes_bottom);
+    let (top, bottom) = (layout.flag_top, layout.lanes_bottom);
     let words = format!("{} at {} ms", finding.invariant, milliseconds(finding.at));
     // Bold letters are wider.
     let width = layout::text_width(&words, 12.0) + 16.0;

@@ -3,6 +3,8 @@
   "use strict";
   const SVG = "http://www.w3.org/2000/svg";
   const ZOOM_MAX = 4000;
+  // How many pixels a pointer may miss an arrow by, or move during a click.
+  const REACH = 7;
 
   document.querySelectorAll(".timeline-figure").forEach(start);
   document.querySelectorAll("[data-timeline-theme]").forEach((select) => {
@@ -48,7 +50,7 @@
       placed: all("[data-y]:not(.flag)").map((it) => ({ it, a: +it.dataset.a, y: it.dataset.y })),
       inside: all("text.inside:not(.short)").map(measured),
       short: all("text.inside.short").map(measured),
-      beside: all("text.beside").map(measured),
+      beside: all("text.beside").map((it) => ({ ...measured(it), words: it.lastChild.data })),
       breaks: all("text.break").map(measured),
       commits: all("g.commits").map((row) =>
         [...row.querySelectorAll("g.commit")].map((it) => ({
@@ -66,6 +68,10 @@
       text.classList.toggle("off", !shown);
       if (shown) text.setAttribute("x", place.toFixed(1));
     }
+
+    const faults = figure.querySelector(".timeline-faults");
+    const flagText = parts.flag?.querySelector("text");
+    const flagWords = flagText?.textContent;
 
     function draw() {
       offset = Math.min(Math.max(offset, 0), plot() * (zoom - 1));
@@ -96,18 +102,26 @@
         const long = entry.text.previousElementSibling;
         if (long && !long.classList.contains("off")) entry.text.classList.add("off");
       }
+      // A label without room keeps its number, and the list below the drawing has its words.
       const taken = new Map();
-      for (const { text, a, b, width: own } of parts.beside) {
+      let lacksRoom = false;
+      for (const { text, a, b, width: whole, words } of parts.beside) {
         const [from, to] = [Math.max(x(a), base.left), Math.min(Math.max(x(b), x(a) + 3), right())];
-        const after = to + 5 + own < right();
-        const before = from - 5 - own > base.left;
-        const place = after ? to + 5 : before ? from - 5 - own : from + 6;
         const row = taken.get(text.getAttribute("y")) ?? [];
-        const free = row.every(([left, end]) => place > end + 4 || place + own < left - 4);
-        const shown = free && x(b) >= base.left && x(a) <= right();
-        if (shown) taken.set(text.getAttribute("y"), [...row, [place, place + own]]);
-        show(text, shown, place);
+        const room = (own) =>
+          [to + 5, from - 5 - own, from + 6].find((place) =>
+            place >= base.left && place + own <= right() &&
+            row.every(([left, end]) => place > end + 4 || place + own < left - 4));
+        const inView = x(b) >= base.left && x(a) <= right();
+        const fits = room(whole) !== undefined;
+        const own = fits ? whole : 8 * text.firstChild.textContent.length;
+        const place = inView ? room(own) : undefined;
+        lacksRoom ||= inView && !fits;
+        text.lastChild.data = fits ? words : "";
+        if (place !== undefined) taken.set(text.getAttribute("y"), [...row, [place, place + own]]);
+        show(text, place !== undefined, place);
       }
+      faults.hidden = !lacksRoom;
       for (const { text, a, b, width: own } of parts.breaks) show(text, x(b) - x(a) > own, (x(a) + x(b)) / 2);
       for (const row of parts.commits) {
         let free = -Infinity;
@@ -118,7 +132,10 @@
         }
       }
       if (parts.flag) {
-        const own = +parts.flag.dataset.w;
+        const fits = +parts.flag.dataset.w <= plot();
+        flagText.textContent = fits ? flagWords : flagWords.replace(/^.* at /, "violation at ");
+        const own = parts.flag.dataset.w * (flagText.textContent.length + 2) / (flagWords.length + 2);
+        parts.flag.querySelector("rect").setAttribute("width", own.toFixed(1));
         const middle = x(+parts.flag.dataset.a);
         const inside = middle >= base.left && middle <= right();
         const place = Math.max(Math.min(middle - own / 2, right() - own), base.left);
@@ -193,6 +210,24 @@
       }
       return null;
     };
+    // An arrow is one pixel wide, so the nearest one within reach counts.
+    const arrows = all(".message line");
+    function pointedAt(event) {
+      const direct = speaker(event.target);
+      if (direct && !direct.matches(".break")) return direct;
+      const frame = svg.getBoundingClientRect();
+      const [left, top] = [event.clientX - frame.left, event.clientY - frame.top];
+      let [nearest, least] = [direct, REACH];
+      for (const line of arrows) {
+        if (left < base.left || !shown(line.parentNode)) continue;
+        const [x1, y1, x2, y2] = [line.x1, line.y1, line.x2, line.y2].map((it) => it.baseVal.value);
+        const along = ((left - x1) * (x2 - x1) + (top - y1) * (y2 - y1)) / ((x2 - x1) ** 2 + (y2 - y1) ** 2);
+        const share = Math.min(Math.max(along, 0), 1);
+        const distance = Math.hypot(x1 + share * (x2 - x1) - left, y1 + share * (y2 - y1) - top);
+        if (distance < least) [nearest, least] = [line.parentNode, distance];
+      }
+      return nearest;
+    }
     function tell(element, left, top) {
       if (chosen) chosen.classList.remove("chosen");
       chosen = element;
@@ -206,20 +241,21 @@
       tip.style.top = `${top - frame.top + 18}px`;
     }
     svg.addEventListener("pointermove", (event) => {
-      if (dragging.size === 0 || event.pointerType !== "mouse") tell(speaker(event.target), event.clientX, event.clientY);
+      if (dragging.size === 0 || event.pointerType !== "mouse") tell(pointedAt(event), event.clientX, event.clientY);
     });
-    svg.addEventListener("pointerleave", () => tell(null));
+    // A finger leaves whenever it is lifted.
+    svg.addEventListener("pointerleave", (event) => event.pointerType === "mouse" && tell(null));
 
     // ---- step by step
     const shown = (element) => !element.classList.contains("hidden");
     const steps = all("[data-t]").filter((element) => says.has(element));
     steps.sort((one, other) => one.dataset.t - other.dataset.t);
     let step = -1;
+    const placeOf = (element) => x(+(element.dataset.a ?? element.querySelector("[data-a]").dataset.a));
     function choose(index) {
       const element = steps[index];
       step = index;
-      const source = element.dataset.a ? element : element.querySelector("[data-a]");
-      const place = x(+source.dataset.a);
+      const place = placeOf(element);
       if (place < base.left || place > right()) {
         offset += place - (base.left + right()) / 2;
         draw();
@@ -236,7 +272,7 @@
     function toFinding() {
       const index = steps.findIndex((element) => element.classList.contains("finding"));
       if (index < 0) return;
-      if (zoom < 4) zoomBy(4 / zoom, x(+steps[index].querySelector("[data-a]").dataset.a));
+      if (zoom < 4) zoomBy(4 / zoom, placeOf(steps[index]));
       draw();
       choose(index);
     }
@@ -259,11 +295,13 @@
       { passive: false },
     );
     const dragging = new Map();
+    let pressed = null;
     svg.addEventListener("pointerdown", (event) => {
       if (event.pointerType === "mouse" && event.button !== 0) return;
       dragging.set(event.pointerId, event.clientX);
       svg.setPointerCapture(event.pointerId);
-      if (event.pointerType !== "mouse") tell(speaker(event.target), event.clientX, event.clientY);
+      pressed = { left: event.clientX, top: event.clientY, element: pointedAt(event) };
+      if (event.pointerType !== "mouse") tell(pressed.element, event.clientX, event.clientY);
     });
     svg.addEventListener("pointermove", (event) => {
       if (!dragging.has(event.pointerId)) return;
@@ -283,7 +321,11 @@
       svg.addEventListener(over, (event) => dragging.delete(event.pointerId));
     }
     svg.addEventListener("dblclick", (event) => zoomBy(2, event.clientX - svg.getBoundingClientRect().left));
-    const middle = () => (base.left + right()) / 2;
+    // The buttons zoom around the chosen event, as long as it is in view.
+    function middle() {
+      const place = step < 0 ? NaN : placeOf(steps[step]);
+      return place >= base.left && place <= right() ? place : (base.left + right()) / 2;
+    }
     const commands = {
       in: () => zoomBy(1.5, middle()),
       out: () => zoomBy(1 / 1.5, middle()),
@@ -314,14 +356,30 @@
     const boxes = [...figure.querySelectorAll("input[data-kind]")];
     // Of kinds with very many messages, those far from the violation are drawn on demand.
     const everything = figure.querySelector("input[data-all]");
+    const only = figure.querySelector("select[data-lane]");
+    const lanes = all("rect.lane");
+    svg.addEventListener("click", (event) => {
+      if (!only || !pressed || Math.hypot(event.clientX - pressed.left, event.clientY - pressed.top) > REACH) return;
+      if (pressed.element && !pressed.element.matches(".span, .break")) return;
+      const lane = lanes.find((it) => {
+        const { top, bottom } = it.getBoundingClientRect();
+        return event.clientY >= top && event.clientY <= bottom;
+      });
+      if (!lane) return;
+      only.value = only.value === lane.dataset.lane ? "" : lane.dataset.lane;
+      filter();
+    });
     function filter() {
+      const replica = only?.value ?? "";
+      for (const lane of lanes) lane.classList.toggle("only", lane.dataset.lane === replica);
       const wanted = new Set(boxes.filter((box) => box.checked).map((box) => box.dataset.kind));
       const faint = (message) => "faint" in message.dataset && !everything?.checked;
       for (const message of all(".message")) {
-        message.classList.toggle("hidden", !wanted.has(message.dataset.kind) || faint(message));
+        const elsewhere = replica !== "" && !message.dataset.ends.split(" ").includes(replica);
+        message.classList.toggle("hidden", !wanted.has(message.dataset.kind) || faint(message) || elsewhere);
       }
     }
-    for (const box of [...boxes, everything]) box?.addEventListener("change", filter);
+    for (const box of [...boxes, everything, only]) box?.addEventListener("change", filter);
 
     new ResizeObserver(() => {
       const now = svg.parentNode.clientWidth;
