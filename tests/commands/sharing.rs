@@ -125,7 +125,7 @@ fn a_cause_is_saved_once_and_a_machine_that_does_not_fuzz_sees_it() {
         let page = Dashboard::with(Path::new(env!("CARGO_BIN_EXE_vopr")), &here.path().join("d"), &["--share", &url])
             .page("/");
         assert!(page.contains("<strong>first</strong>") && page.contains("<strong>second</strong>"), "{page}");
-        assert!(page.contains("of 1 cause") && !page.contains("<form"), "{page}");
+        assert!(page.contains("of 1 signature") && !page.contains("<form"), "{page}");
     }
 }
 

@@ -138,6 +138,25 @@ impl Browser {
         self.order("Input.dispatchMouseEvent", &with("mouseReleased", to));
     }
 
+    /// Clicks at the position `[x, y]` that an expression gives.
+    pub fn click(&mut self, position: &str) {
+        let (x, y) = self.position(position);
+        self.drag((x, y), x);
+    }
+
+    /// The position `[x, y]` that an expression gives.
+    pub fn position(&mut self, expression: &str) -> (f64, f64) {
+        serde_json::from_value(self.value(expression)).expect("two numbers")
+    }
+
+    /// Clicks the middle of the first element with this selector.
+    pub fn click_on(&mut self, selector: &str) {
+        self.click(&format!(
+            "{{ const it = document.querySelector({selector:?}); it.scrollIntoView({{ block: 'center' }}); \
+             const box = it.getBoundingClientRect(); [box.x + box.width / 2, box.y + box.height / 2] }}"
+        ));
+    }
+
     /// Presses a key.
     pub fn press(&mut self, key: &str) {
         self.order("Input.dispatchKeyEvent", &json!({ "type": "keyDown", "key": key }));

@@ -18,7 +18,7 @@ pub struct Dashboard {
 }
 
 impl Dashboard {
-    fn of(data: &Path) -> Dashboard {
+    pub fn of(data: &Path) -> Dashboard {
         Dashboard::by(Path::new(env!("CARGO_BIN_EXE_vopr")), data)
     }
 
@@ -66,6 +66,20 @@ impl Dashboard {
         page
     }
 
+    /// The words of a page, with a space in the place of each run of tags.
+    pub fn text(&self, path: &str) -> String {
+        let page = self.page(path);
+        let parts = page.split('<').skip(1).filter_map(|part| Some(part.split_once('>')?.1));
+        parts.flat_map(str::split_whitespace).collect::<Vec<_>>().join(" ")
+    }
+
+    /// Sends a form as the dashboard's own page does.
+    pub fn submit(&self, path: &str, form: &str) -> String {
+        let (host, length) = (self.address, form.len());
+        let head = format!("POST {path} HTTP/1.1\r\nHost: {host}\r\nOrigin: http://{host}\r\nConnection: close");
+        self.send(&format!("{head}\r\nContent-Length: {length}\r\n\r\n{form}"))
+    }
+
     pub fn url(&self, path: &str) -> String {
         format!("http://{}{path}", self.address)
     }
@@ -79,7 +93,7 @@ impl Drop for Dashboard {
 }
 
 /// A data directory with a failure, its minimized version, a log, and malicious files.
-fn data_directory() -> tempfile::TempDir {
+pub fn data_directory() -> tempfile::TempDir {
     static SMALL: OnceLock<Vec<u8>> = OnceLock::new();
     let here = directory();
     let original = &failing().files[0];
@@ -95,15 +109,15 @@ fn data_directory() -> tempfile::TempDir {
     fs::write(here.path().join("cut.kmb"), &bytes[..bytes.len() / 2]).expect("written");
     fs::write(here.path().join("large.kmb"), vec![0; 2 << 20]).expect("written");
     fs::create_dir(here.path().join("folder.kmb")).expect("created");
-    let log = "{\"at\":1795420437,\"kind\":\"started\",\"version\":\"0.1.0\",\"system\":\"<b>vsr</b>\",\"system_version\":\"0.1.0\",\
-               \"bugs\":[],\"targets\":[\"combined\"],\"jobs\":1,\"seed\":\"1\"}\n";
+    let log = "{\"at\":1795420437,\"kind\":\"started\",\"version\":\"0.1.0\",\"system\":\"vsr\",\
+               \"system_version\":\"<b>vsr</b>\",\"bugs\":[],\"targets\":[\"combined\"],\"jobs\":1,\"seed\":\"1\"}\n";
     fs::write(here.path().join("campaign.jsonl"), log.to_string() + &progress(10_000, 500) + &progress(20_000, 700))
         .expect("written");
     here
 }
 
 /// A progress record of a campaign's log.
-fn progress(milliseconds: u64, states: usize) -> String {
+pub fn progress(milliseconds: u64, states: usize) -> String {
     let zeros = ["0"; 7].join(",");
     format!(
         "{{\"at\":1795420447,\"kind\":\"progress\",\"target\":\"combined\",\"milliseconds\":{milliseconds},\"runs\":1234,\
@@ -173,6 +187,17 @@ fn more_time_is_advised_while_new_states_come() {
     fs::write(&log, fs::read_to_string(&log).expect("a log") + &progress(60_000, 702)).expect("written");
     let page = Dashboard::of(here.path()).page("/coverage");
     assert!(page.contains("Probably not. The last 40 s added 2 of 702 states."), "{page}");
+}
+
+#[test]
+fn a_short_campaign_gives_no_advice() {
+    let here = data_directory();
+    let log = fs::read_to_string(here.path().join("campaign.jsonl")).expect("a log");
+    let (first, _) = log.split_once('\n').expect("its beginning");
+    let more = format!("{log}{first}\n{}{}", progress(100, 0), progress(900, 5_704));
+    fs::write(here.path().join("campaign.jsonl"), more).expect("written");
+    let page = Dashboard::of(here.path()).text("/coverage");
+    assert!(page.contains("Too early to say") && !page.contains("Yes."), "{page}");
 }
 
 #[test]
@@ -306,10 +331,10 @@ fn an_open_page_receives_updates() {
     (&stream).write_all(b"GET /events HTTP/1.1\r\nHost: localhost\r\n\r\n").expect("it takes the request");
     let mut lines = BufReader::new(stream).lines();
     let mut next = |wanted: &str| lines.find(|line| line.as_ref().is_ok_and(|line| line.contains(wanted))).is_some();
-    assert!(next("text/event-stream") && next("700"));
+    assert!(next("text/event-stream") && next("data: "));
     let mut log = fs::File::options().append(true).open(here.path().join("campaign.jsonl")).expect("the log");
     log.write_all(progress(30_000, 54_321).as_bytes()).expect("written");
-    assert!(next("54,321"), "the new number of states");
+    assert!(next("data: ") && dashboard.page("/").contains("54,321"), "the new number of states");
 }
 
 #[test]
@@ -342,7 +367,7 @@ fn an_interrupt_ends_the_dashboard_while_a_page_is_open() {
 }
 
 /// True if the page is wider than the window, which no page may be.
-const TOO_WIDE: &str = "document.documentElement.scrollWidth > innerWidth";
+pub const TOO_WIDE: &str = "document.documentElement.scrollWidth > innerWidth";
 
 #[test]
 fn every_page_works_in_a_browser_on_a_desktop_and_on_a_phone() {

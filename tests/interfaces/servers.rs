@@ -1,5 +1,6 @@
 //! The dashboard and the terminal interface for a cluster of servers.
 
+use std::fs;
 use std::path::Path;
 
 use super::browser::Browser;
@@ -27,6 +28,9 @@ fn the_dashboard_has_verdicts_and_searches_the_logs() {
         assert!(row.contains(&format!(">{verdict}<")), "{row}");
     }
     assert!(dashboard.page("/scenarios").contains("power_loss"));
+    let scenario = dashboard.text("/scenarios/power_loss");
+    assert!(scenario.contains("4 runs") && scenario.contains("no_panic") && !scenario.contains("vsr_"), "{scenario}");
+    assert!(!dashboard.text("/scenarios/baseline").contains("vsr_"));
     let coverage = dashboard.page("/coverage");
     assert!(coverage.contains("a vacuum") && !coverage.contains("the schema"), "{coverage}");
 
@@ -39,6 +43,42 @@ fn the_dashboard_has_verdicts_and_searches_the_logs() {
                   [...document.querySelectorAll('.logs tr:not([hidden]) .log')].map((it) => it.textContent).join()";
     assert_eq!(browser.value(search), "ERROR: <b>replica 0</b> is back");
     assert_eq!(browser.complaints(), [""; 0]);
+}
+
+#[test]
+fn a_reload_replays_the_servers_as_they_are_now() {
+    let here = cluster("node = 'sh {here}/node.sh'\ndriver = 'sleep 9999'\nfinal = 'true'");
+    let node = |holds: u8| {
+        let script = format!("test -e a && echo vopr always {holds} it starts once; : > a; sync; sleep 9999");
+        fs::write(here.path().join("node.sh"), script).expect("a file");
+    };
+    node(0);
+    says(here.path(), "run --scenario kill -n 1 --seed 1", 1, &["it starts once"]);
+    let system = format!("--system={}", here.path().join("cluster.toml").display());
+    let dashboard = Dashboard::with(Path::new(VOPR), &here.path().join("failures"), &[&system]);
+    let list = dashboard.page("/failures");
+    let link = list.split('"').find(|part| part.starts_with("/failures/")).expect("a link");
+    assert!(dashboard.text(link).contains("reproduced"));
+    node(1);
+    let page = dashboard.text(link);
+    assert!(page.contains("Run again here") && !page.contains("reproduced"), "{page}");
+}
+
+#[test]
+fn a_request_is_one_arrow_however_many_packets_it_takes() {
+    let here = cluster(
+        r#"test = "bash -c 'sleep 1; for n in 1 2 3; do echo insert > /dev/tcp/db/5000; done; sleep 1'"
+[roles.db]
+node = "/usr/bin/python3 -S {here}/db.py""#,
+    );
+    let server = "import socket\nserver = socket.create_server(('', 5000))\nwhile True: server.accept()[0].recv(99)";
+    fs::write(here.path().join("db.py"), server).expect("a file");
+    says(here.path(), "run --scenario baseline -n 1 --seed 1 --save-passed", 0, &[]);
+    let file = &crate::support::kmb_files(&here.path().join("failures/passed"))[0];
+    says(here.path(), &format!("timeline {} --output run.html", file.display()), 0, &[]);
+    let page = fs::read_to_string(here.path().join("run.html")).expect("a page");
+    let arrows = page.split("<g class=\"message").skip(1).filter_map(|arrow| arrow.split_once("</title>"));
+    assert_eq!(arrows.filter(|(title, _)| title.contains("insert")).count(), 3, "{page}");
 }
 
 #[test]

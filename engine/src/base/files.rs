@@ -214,6 +214,13 @@ pub(crate) const LINE_BYTES_MAX: u64 = 1 << 16;
 
 /// The lines of a log that are understood; none if there is no such file.
 pub(crate) fn json_lines<T: serde::de::DeserializeOwned>(path: &Path) -> io::Result<impl Iterator<Item = T> + use<T>> {
+    Ok(each_json_line(path)?.filter_map(|(_, line)| line))
+}
+
+/// The same with their numbers, and with `None` for the other lines. A last line without an end is still being written.
+pub(crate) fn each_json_line<T: serde::de::DeserializeOwned>(
+    path: &Path,
+) -> io::Result<impl Iterator<Item = (usize, Option<T>)> + use<T>> {
     let file = match open_regular(path, File::options().read(true)) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => None,
         other => Some(other?),
@@ -221,11 +228,15 @@ pub(crate) fn json_lines<T: serde::de::DeserializeOwned>(path: &Path) -> io::Res
     // What is appended from now on is left out, so that reading ends.
     let mut reader =
         file.map(|file| file.metadata().map(|metadata| BufReader::new(file.take(metadata.len())))).transpose()?;
-    let mut bytes = Vec::new();
+    let (mut bytes, mut number) = (Vec::new(), 1);
     let parts = std::iter::from_fn(move || {
         bytes.clear();
         let read = reader.as_mut()?.by_ref().take(LINE_BYTES_MAX).read_until(b'\n', &mut bytes);
-        read.is_ok_and(|length| length > 0).then(|| serde_json::from_slice::<T>(&bytes).ok())
+        read.ok().filter(|length| *length > 0)?;
+        let (line, has_end) = (serde_json::from_slice::<T>(&bytes).ok(), bytes.ends_with(b"\n"));
+        let numbered = (line.is_some() || has_end && bytes.len() > 1).then_some((number, line));
+        number += usize::from(has_end);
+        Some(numbered)
     });
     Ok(parts.flatten())
 }

@@ -5,11 +5,14 @@
 
 use std::num::NonZeroU64;
 
+use serde::{Deserialize, Serialize};
+
 use crate::base::error::Error;
 use crate::base::{exit, terminal};
 
 /// How a check ended: that of a run, a scenario, a history, a replay, or a whole command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum Check {
     /// The system broke a guarantee, crashed, or is not deterministic.
@@ -23,7 +26,8 @@ pub enum Check {
 }
 
 /// Why a check is undecided. Of several doubts, the last in this list is reported.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum Doubt {
     /// Nothing was run.

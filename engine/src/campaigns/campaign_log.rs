@@ -5,28 +5,33 @@
 //!
 //! What is read is untrusted: the length of a line is bounded, and a line that is not understood is left out.
 
+use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
 use std::sync::mpsc::Sender;
 use std::time::{SystemTime, UNIX_EPOCH};
 
-use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use crate::base::files::{append_to, json_lines};
 use crate::base::text;
+use crate::base::verdict::Check;
 use crate::campaigns::counts::Counts;
 use crate::campaigns::finding::{Finding, WithStep};
 use crate::campaigns::reached::Reached;
+use crate::campaigns::totals::Totals;
 use crate::campaigns::unchecked::{CutOffRuns, Unchecked};
 use crate::stored::by_system::{self, Owner};
+use crate::stored::known::Known;
 use crate::systems::SystemEntry;
 
 /// The name of the file.
 pub const NAME: &str = by_system::LOG;
 /// A campaign's name has no more letters.
 const NAME_LETTERS_MAX: usize = 40;
+/// Further known bugs are left out of a first line, which is lost as a whole if it is too long.
+const KNOWN_BYTES_MAX: usize = 24 << 10;
 
 /// A line of the log.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -41,7 +46,7 @@ pub struct Line {
     pub record: Record,
 }
 
-/// A line with its count of runs that ended at a known cause.
+/// A line with the fields that later releases have added.
 #[derive(Serialize, Deserialize)]
 pub(crate) struct Counted {
     #[serde(flatten)]
@@ -61,11 +66,34 @@ pub(crate) struct Counted {
     /// With the beginning of a campaign on servers: their [cluster file](Owner::cluster).
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cluster: Option<String>,
+    /// With the beginning: the reason of each known bug, by its name.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub known_bugs: BTreeMap<String, String>,
+    /// With progress: how the runs of the target ended.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub totals: Option<Totals>,
+    /// With progress: the verdict on all targets so far.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub verdict: Option<Check>,
+    /// Whether `vopr run` wrote the line, and not `vopr fuzz`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_run: bool,
 }
 
 impl Counted {
     pub(crate) fn of(line: Line) -> Counted {
-        Counted { line, known: None, every: None, cut_off: Vec::new(), without_data: None, cluster: None }
+        Counted {
+            line,
+            known: None,
+            every: None,
+            cut_off: Vec::new(),
+            without_data: None,
+            cluster: None,
+            known_bugs: BTreeMap::new(),
+            totals: None,
+            verdict: None,
+            is_run: false,
+        }
     }
 
     /// Adds the line to the text of a log.
@@ -172,6 +200,7 @@ pub struct Log {
     path: PathBuf,
     campaign: String,
     copy: Option<Sender<Vec<u8>>>,
+    is_run: bool,
 }
 
 /// A name for a campaign that nobody has named.
@@ -205,7 +234,12 @@ impl Log {
         if last != *b"\n" {
             file.write_all(b"\n")?;
         }
-        Ok(Log { file, path, campaign: campaign.to_string(), copy: None })
+        Ok(Log { file, path, campaign: campaign.to_string(), copy: None, is_run: false })
+    }
+
+    /// The same for the results of `vopr run`.
+    pub fn of_run(directory: &Path) -> io::Result<Log> {
+        Ok(Log { is_run: true, ..Log::open(directory, &fresh_name())? })
     }
 
     /// Sends a copy of each further line.
@@ -220,32 +254,35 @@ impl Log {
 
     /// Adds a line.
     pub fn write(&mut self, record: Record) -> io::Result<()> {
-        let directory = self.path.parent().filter(|_| matches!(record, Record::Started(_)));
-        let cluster = directory.and_then(|directory| Owner::tested(directory)?.cluster);
-        self.append(&Counted { cluster, ..Counted::of(self.line(record)) })
+        self.append(&self.line(record))
     }
 
-    /// Adds a line of progress, with the number of runs that ended at a known cause.
-    pub fn write_progress(&mut self, progress: Progress, known: u64) -> io::Result<()> {
-        self.append(&self.progress_line(progress, known))
+    /// Adds the first line.
+    pub fn write_started(&mut self, started: Started, known: &Known) -> io::Result<()> {
+        let cluster = self.path.parent().and_then(|directory| Owner::tested(directory)?.cluster);
+        let mut bytes = 0;
+        let all = known.entries().iter().map(|entry| (entry.to_string(), entry.reason.clone()));
+        let fitting = all.take_while(|(name, reason)| {
+            bytes += name.len() + reason.len();
+            bytes <= KNOWN_BYTES_MAX
+        });
+        self.append(&Counted { cluster, known_bugs: fitting.collect(), ..self.line(Record::Started(started)) })
     }
 
-    /// The same, with what the runs of this system have left unchecked.
-    pub(crate) fn write_progress_of(
+    /// Adds a line of progress, with all that a summary of these runs of the system needs.
+    pub fn write_progress(
         &mut self,
         progress: Progress,
-        known: u64,
+        totals: Totals,
+        verdict: Check,
         unchecked: &Unchecked,
         system: &SystemEntry,
     ) -> io::Result<()> {
         let cut_off = unchecked.cut_off().map(|(runs, _)| runs.clone()).collect();
         let without_data =
             unchecked.has_runs().then(|| unchecked.without_data(system).into_iter().map(str::to_string).collect());
-        self.append(&Counted { cut_off, without_data, ..self.progress_line(progress, known) })
-    }
-
-    fn progress_line(&self, progress: Progress, known: u64) -> Counted {
-        Counted { known: Some(known), ..Counted::of(self.line(Record::Progress(progress))) }
+        let (known, totals, verdict) = (Some(totals.rows.known), Some(totals), Some(verdict));
+        self.append(&Counted { known, cut_off, without_data, totals, verdict, ..self.line(Record::Progress(progress)) })
     }
 
     /// Adds the line of a finding, with the step that broke its rule.
@@ -254,8 +291,9 @@ impl Log {
         self.append(&FoundLine { at: now(), campaign, kind: "found", target, finding: WithStep { finding, step } })
     }
 
-    fn line(&self, record: Record) -> Line {
-        Line { at: now(), campaign: Some(self.campaign.clone()), record }
+    fn line(&self, record: Record) -> Counted {
+        let line = Line { at: now(), campaign: Some(self.campaign.clone()), record };
+        Counted { is_run: self.is_run, ..Counted::of(line) }
     }
 
     /// One write for a line: several campaigns may share a directory.
@@ -275,11 +313,6 @@ pub fn now() -> u64 {
 /// What can be read of the log in this directory, first line first; nothing if there is none. The lines are read one after
 /// another, so that a long log takes little memory.
 pub fn read(directory: &Path) -> io::Result<impl Iterator<Item = Line>> {
-    read_as(directory)
-}
-
-/// The same for lines of any type.
-pub(crate) fn read_as<T: DeserializeOwned>(directory: &Path) -> io::Result<impl Iterator<Item = T>> {
     json_lines(&directory.join(NAME))
 }
 

@@ -1,17 +1,20 @@
 //! A data directory: the failure files in it, and the log of its campaigns. Whatever is in it is untrusted: a file that cannot be
 //! read is listed with the reason, and never more than so many are.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Deref;
 use std::path::Path;
 use std::time::Duration;
 
 use crate::base::error::Error;
+use crate::base::verdict::Check;
 use crate::base::{system_file, text};
-use crate::campaigns::campaign_log;
 use crate::campaigns::campaign_log::{Counted, Line, Progress, Record, Started};
 use crate::campaigns::causes::shape;
 use crate::campaigns::counts::{self, Counts};
+use crate::campaigns::damaged_log::Damage;
+use crate::campaigns::rows::Rows;
+use crate::campaigns::totals::Totals;
 use crate::campaigns::unchecked::CutOffRuns;
 use crate::cases::cause;
 use crate::cases::violation::Violation;
@@ -122,8 +125,8 @@ impl Sums {
     }
 }
 
-/// A campaign, as its log says.
-#[derive(Clone, Debug)]
+/// A campaign or a `vopr run`, as its log says.
+#[derive(Clone, Debug, Default)]
 pub struct Past {
     /// Its name; `None` in older logs.
     pub name: Option<String>,
@@ -141,6 +144,14 @@ pub struct Past {
     pub found: usize,
     /// How many kinds of deaths of workers it told of.
     pub died: usize,
+    /// Its verdict so far; older logs do not say.
+    pub verdict: Option<Check>,
+    /// The reason of each bug that it took as known, by its name.
+    pub known_bugs: BTreeMap<String, String>,
+    /// How the runs of each target ended.
+    pub totals: BTreeMap<String, Totals>,
+    /// Whether it is a `vopr run`.
+    pub is_run: bool,
 }
 
 impl Past {
@@ -152,6 +163,11 @@ impl Past {
     /// How many workers died. A log has a line for each kind of death, and newer ones count all of them.
     pub fn deaths(&self) -> u64 {
         self.latest().map(|progress| progress.deaths).sum::<u64>().max(self.died as u64)
+    }
+
+    /// When it last told of its progress.
+    fn latest_at(&self) -> Option<u64> {
+        self.progress.values().filter_map(|series| Some(series.last()?.0)).max()
     }
 
     /// How far it came with each target.
@@ -171,6 +187,14 @@ pub struct Data {
     pub more: bool,
     /// The campaigns, the oldest first.
     pub campaigns: Vec<Past>,
+    /// The same for `vopr run`.
+    pub explorations: Vec<Past>,
+    /// What is wrong with the log.
+    pub damage: Option<String>,
+    /// The system whose runs are counted, if only those of one are.
+    pub system: Option<String>,
+    /// The systems and cluster files whose runs are left out.
+    pub other_systems: BTreeSet<String>,
 }
 
 /// [`Data`], and what the files and the log say about causes.
@@ -178,8 +202,6 @@ pub struct Data {
 pub struct Directory {
     /// The failures and the campaigns.
     pub data: Data,
-    /// How many runs of all campaigns ended at a known cause.
-    pub known_runs: u64,
     /// What the runs of the campaigns have left unchecked.
     unchecked: LeftUnchecked,
     /// The cause of each failure file, by its name.
@@ -213,6 +235,18 @@ impl Directory {
     /// # Errors
     /// Where it cannot be read at all.
     pub fn read(directory: &Path) -> Result<Directory, Error> {
+        Directory::read_with(directory, false)
+    }
+
+    /// The same, but counts the runs of one system: the tested one, or else the directory's own.
+    ///
+    /// # Errors
+    /// Where it cannot be read at all.
+    pub fn of_one_system(directory: &Path) -> Result<Directory, Error> {
+        Directory::read_with(directory, true)
+    }
+
+    fn read_with(directory: &Path, is_one_system: bool) -> Result<Directory, Error> {
         let cannot = |error: std::io::Error| {
             let next = if error.kind() == std::io::ErrorKind::NotFound {
                 format!("`{} fuzz` and `run` make one", text::program())
@@ -252,17 +286,25 @@ impl Directory {
         // One whose original is gone stands for itself.
         data.failures.extend(smaller.into_values());
         data.failures.sort_by(|a, b| a.file.cmp(&b.file));
-        let mut known = KnownRuns::default();
-        let lines = campaign_log::read_as(directory).map_err(cannot)?;
-        let mut is_tested = of_tested_system(directory);
-        let lines = lines.filter(|line| shows_all || is_tested(line));
-        let (mut rounds, mut unchecked) = (BTreeMap::new(), LeftUnchecked::default());
-        data.campaigns = campaigns(lines.map(|line: Counted| {
+        let own = (is_one_system && system_file::tested().is_none()).then(|| Owner::own(directory)).flatten();
+        let is_counted = |owner: &Owner| match &own {
+            Some(own) => own.is_like(owner),
+            None => shows_all && !is_one_system || owner.is_tested(directory),
+        };
+        let (mut damage, mut rounds, mut unchecked) = (Damage::default(), BTreeMap::new(), LeftUnchecked::default());
+        let lines = damage.read(directory).map_err(cannot)?;
+        let lines = lines.filter(of_systems(directory, is_counted, &mut data.other_systems));
+        let all = campaigns(lines.inspect(|line| {
             rounds.extend(line.every.map(|every| (line.line.campaign.clone(), every)));
-            unchecked.note(&line);
-            known.count(line)
+            unchecked.note(line);
         }));
-        Ok(Directory { data, known_runs: known.total, unchecked, causes, rounds })
+        (data.explorations, data.campaigns) = all.into_iter().partition(|past| past.is_run);
+        data.damage = damage.words();
+        if is_one_system {
+            let of_files = data.failures.first().map(|failure| failure.kmb.case.system.clone());
+            data.system = system_file::tested().or(own.map(|own| own.system)).or(of_files);
+        }
+        Ok(Directory { data, unchecked, causes, rounds })
     }
 
     /// The runs that were cut off, with their target, for each campaign.
@@ -320,15 +362,32 @@ impl Directory {
 }
 
 impl Data {
-    /// How far each campaign came with each of its targets.
-    pub fn latest(&self) -> impl Iterator<Item = &Progress> {
-        self.campaigns.iter().flat_map(Past::latest)
+    /// Each `vopr run` and each campaign.
+    pub fn searches(&self) -> impl Iterator<Item = &Past> {
+        self.explorations.iter().chain(&self.campaigns)
     }
 
-    /// The failures that break this invariant.
+    /// How far each of them came with each of its targets.
+    pub fn latest(&self) -> impl Iterator<Item = &Progress> {
+        self.searches().flat_map(Past::latest)
+    }
+
+    /// How all their runs ended.
+    pub fn totals(&self) -> Totals {
+        let mut all = Totals::default();
+        self.searches().flat_map(|past| past.totals.values()).for_each(|totals| all.merge(totals));
+        all
+    }
+
+    /// The failures of the system whose runs are counted.
+    pub fn own_failures(&self) -> impl Iterator<Item = &ListedFailure> {
+        self.failures.iter().filter(|it| self.system.as_ref().is_none_or(|system| *system == it.kmb.case.system))
+    }
+
+    /// Those of them that break this invariant.
     pub fn failures_of<'a>(&'a self, invariant: &'a str) -> impl Iterator<Item = &'a ListedFailure> {
         let broken = move |it: &&ListedFailure| it.kmb.expected.as_ref().is_some_and(|it| it.invariant == invariant);
-        self.failures.iter().filter(broken)
+        self.own_failures().filter(broken)
     }
 
     /// How often each invariant was checked by all campaigns.
@@ -379,39 +438,33 @@ impl LeftUnchecked {
     }
 }
 
-/// Adds up the runs that ended at a known cause. A line has the count since its campaign began.
-#[derive(Default)]
-struct KnownRuns {
-    /// The latest count of each target of each campaign.
-    latest: BTreeMap<Option<String>, Counts>,
-    total: u64,
-}
-
-impl KnownRuns {
-    fn count(&mut self, Counted { line, known, .. }: Counted) -> Line {
-        match (&line.record, known, self.latest.get_mut(&line.campaign)) {
-            (Record::Started(_), ..) => drop(self.latest.insert(line.campaign.clone(), Counts::new())),
-            (Record::Progress(progress), Some(known), Some(latest)) => {
-                let before = latest.insert(progress.target.clone(), known).unwrap_or(0);
-                self.total = self.total.saturating_sub(before).saturating_add(known);
-            }
-            _ => {}
-        }
-        line
-    }
-}
-
-/// Tells of each line of a log, in their order, whether its campaign has tested the system of this process.
-fn of_tested_system(directory: &Path) -> impl FnMut(&Counted) -> bool {
+/// Tells of each line of a log, in their order, whether its system counts. Those that do not are added to `others`.
+fn of_systems(
+    directory: &Path,
+    is_counted: impl Fn(&Owner) -> bool,
+    others: &mut BTreeSet<String>,
+) -> impl FnMut(&Counted) -> bool {
     let mut campaigns = BTreeMap::new();
     let first = std::cell::LazyCell::new(|| Owner::first(directory)?.cluster);
     move |Counted { line, cluster, .. }| {
         if let Record::Started(Started { system, .. }) = &line.record {
-            let owner = Owner::new(system.clone(), cluster.clone().or_else(|| first.clone()));
-            campaigns.insert(line.campaign.clone(), owner.is_tested(directory));
+            let cluster = cluster.clone().or_else(|| (system == system_file::SYSTEM).then(|| first.clone())?);
+            let owner = Owner::new(system.clone(), cluster);
+            let counts = is_counted(&owner);
+            others.extend((!counts).then(|| owner.cluster.unwrap_or(owner.system)));
+            campaigns.insert(line.campaign.clone(), counts);
         }
         campaigns.get(&line.campaign) == Some(&true)
     }
+}
+
+/// What the line of an earlier release says about its runs.
+fn earlier_totals(progress: &Progress, known: u64, cut_off: &[CutOffRuns]) -> Totals {
+    let mut rows = Rows { failed: progress.violated, known, ..Rows::default() };
+    let rest = progress.runs.saturating_sub(rows.runs());
+    rows.cut_off = cut_off.iter().fold(0, |sum, it| it.runs.saturating_add(sum)).min(rest);
+    rows.unsorted = rest - rows.cut_off;
+    Totals { rows, ..Totals::default() }
 }
 
 fn reason(error: &ReadError) -> String {
@@ -421,20 +474,25 @@ fn reason(error: &ReadError) -> String {
     }
 }
 
-fn campaigns(lines: impl IntoIterator<Item = Line>) -> Vec<Past> {
+fn campaigns(lines: impl IntoIterator<Item = Counted>) -> Vec<Past> {
     let mut all: Vec<Past> = Vec::new();
-    for Line { at, campaign: name, record } in lines {
+    for Counted { line, known, cut_off, known_bugs, totals, verdict, is_run, .. } in lines {
+        let Line { at, campaign: name, record } = line;
         if let Record::Started(started) = record {
-            let progress = BTreeMap::new();
-            all.push(Past { name, started, at, last: at, ended: false, progress, found: 0, died: 0 });
+            all.push(Past { name, started, at, last: at, known_bugs, is_run, ..Past::default() });
             continue;
         }
         // Of two with one name the later; what has no beginning is of one that was cut off. Where lines have no names, as an
         // older vopr writes them, campaigns that ran side by side cannot be told apart.
         let Some(past) = all.iter_mut().rev().find(|past| past.name == name) else { continue };
-        past.last = past.last.max(at);
         match record {
             Record::Progress(progress) => {
+                // A shared log has its lines in the order of the targets.
+                if past.latest_at().is_none_or(|latest| latest <= at) {
+                    past.verdict = verdict;
+                }
+                let totals = totals.unwrap_or_else(|| earlier_totals(&progress, known.unwrap_or(0), &cut_off));
+                past.totals.insert(progress.target.clone(), totals);
                 let series = past.progress.entry(progress.target.clone()).or_default();
                 // Of the earlier ones only the sums are asked for, and a log may have many lines.
                 if let Some((_, earlier)) = series.last_mut() {
@@ -454,6 +512,7 @@ fn campaigns(lines: impl IntoIterator<Item = Line>) -> Vec<Past> {
             Record::Ended { .. } => past.ended = true,
             Record::Started(_) => {}
         }
+        past.last = past.last.max(at);
     }
     all
 }
@@ -477,11 +536,8 @@ mod tests {
         std::fs::copy(&regression, here.path().join("orphan.min.kmb")).unwrap();
         std::fs::write(here.path().join("bad.kmb"), "nonsense").unwrap();
         std::fs::create_dir(here.path().join("directory.kmb")).unwrap();
-        std::fs::write(
-            here.path().join(campaign_log::NAME),
-            "{}\n{\"at\":1,\"kind\":\"ended\",\"interrupted\":true}\n",
-        )
-        .unwrap();
+        std::fs::write(here.path().join(by_system::LOG), "{}\n{\"at\":1,\"kind\":\"ended\",\"interrupted\":true}\n")
+            .unwrap();
         #[cfg(unix)]
         std::os::unix::fs::symlink("/dev/zero", here.path().join("link.kmb")).unwrap();
         let data = Directory::read(here.path()).unwrap();
@@ -495,7 +551,8 @@ mod tests {
 
     #[test]
     fn campaigns_side_by_side_are_told_apart() {
-        let line = |name: Option<&str>, at, record| Line { at, campaign: name.map(str::to_string), record };
+        let line =
+            |name: Option<&str>, at, record| Counted::of(Line { at, campaign: name.map(str::to_string), record });
         let started = |seed: &str| Record::Started(Started { seed: seed.to_string(), ..Started::default() });
         let progress =
             |runs| Record::Progress(Progress { target: "combined".to_string(), runs, ..Progress::default() });

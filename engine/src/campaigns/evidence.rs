@@ -6,6 +6,7 @@ use sim::base::words::time;
 
 use crate::base::format;
 use crate::base::terminal::count;
+use crate::base::verdict::{Check, Doubt};
 use crate::campaigns::counts::{self, Counts};
 use crate::systems::{Engine, SystemEntry};
 
@@ -123,9 +124,15 @@ impl Evidence {
         self.runs == 0
     }
 
-    /// Whether runs have passed, and none of them had a fault.
-    pub fn lacks_faults(&self) -> bool {
-        self.runs > 0 && self.faults == 0
+    /// The faults that had an effect.
+    pub(crate) fn faults(&self) -> u64 {
+        self.faults
+    }
+
+    /// The result of the runs, unless they have left a statement of the cluster file untested.
+    pub fn with_keys(&self, check: Check) -> Check {
+        let is_untested = check.is_green() && !self.untested_keys().is_empty();
+        if is_untested { Check::Undecided(Doubt::Vacuous) } else { check }
     }
 
     /// A line on failovers, unless the system has no replicas, and one each on slow runs and idle faults, if any.

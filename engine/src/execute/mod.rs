@@ -13,6 +13,5 @@ pub mod policy;
 mod remedied;
 pub mod replay;
 pub mod result;
-pub mod rows;
 pub mod tally;
 pub mod vacuity;

@@ -13,7 +13,10 @@ use sim::protocol::property::Met;
 use sim::{Mark, Outcome, Verdict};
 
 use crate::base::terminal::grouped;
+use crate::campaigns::campaign_log::Progress;
 use crate::campaigns::counts::{self, Counts};
+use crate::campaigns::rows::Rows;
+use crate::campaigns::totals::Totals;
 use crate::campaigns::unchecked::{CutOffRuns, Example, Unchecked};
 use crate::cases::cause::Cause;
 use crate::cases::violation::Violation;
@@ -21,7 +24,6 @@ use crate::cases::{crash, seeds};
 use crate::execute::executor::Run;
 use crate::execute::idle::Fates;
 use crate::execute::result::RunResult;
-use crate::execute::rows::Rows;
 use crate::stored::kmb::Origin;
 use crate::stored::known::Known;
 use crate::systems::SystemEntry;
@@ -141,6 +143,9 @@ pub struct Tally {
     /// Whether the system has asked for steps.
     #[serde(default)]
     pub has_steps: bool,
+    /// How the runs of each scenario ended. A fuzz target has many scenarios.
+    #[serde(default)]
+    scenarios: BTreeMap<String, Rows>,
     /// In how many of the vacuous runs a check decided nothing.
     pub(crate) undecided: u64,
     /// How often each invariant was checked, in the order of `sim::invariants::NAMES`.
@@ -184,6 +189,7 @@ impl Tally {
             // Its file would replay as a stall.
             self.first_passed = first_passed;
         }
+        self.add_to_scenario(run);
         self.reached_situation += u64::from(run.reached_situation);
         self.add_checks(&run.engine.checks());
         // A test may pass once, and fail when it runs again. The summary would then seem to contradict itself.
@@ -199,6 +205,30 @@ impl Tally {
             self.unchecked.evidence.add(run.engine, is_slow);
         }
         self.unchecked.add(run.engine, Example { seed, digest: run.outcome.digest })
+    }
+
+    fn add_to_scenario(&mut self, run: &Run<'_>) {
+        let rows = self.scenarios.entry(run.case.scenario.clone()).or_default();
+        *match run.result {
+            RunResult::Held => &mut rows.passed,
+            RunResult::Violated(_) => &mut rows.failed,
+            RunResult::Known(..) => &mut rows.known,
+            RunResult::Undecided { cut_off: Some(_), .. } => &mut rows.cut_off,
+            RunResult::Undecided { .. } => &mut rows.vacuous,
+        } += 1;
+    }
+
+    /// These runs as the progress of a target that has neither states nor a corpus.
+    pub fn progress(&self, target: &str, elapsed: std::time::Duration) -> Progress {
+        Progress {
+            target: target.into(),
+            milliseconds: elapsed.as_millis() as u64,
+            runs: self.runs,
+            violated: self.violated,
+            checks: counts::by_name(sim::invariants::NAMES, &self.checks),
+            properties: self.properties.clone(),
+            ..Progress::default()
+        }
     }
 
     /// The part of that which needs no engine.
@@ -291,6 +321,9 @@ impl Tally {
         self.unstable.extend(other.unstable);
         self.unstable.sort_unstable();
         self.undecided += other.undecided;
+        for (name, rows) in other.scenarios {
+            self.scenarios.entry(name).or_default().merge(rows);
+        }
         self.add_checks(&other.checks);
         counts::add(&mut self.missing, &other.missing);
         counts::add(&mut self.violations, &other.violations);
@@ -329,7 +362,14 @@ impl From<&Tally> for Rows {
         let rest = runs.saturating_sub(passed + failed + known);
         let cut_off = rest.min(tally.unchecked.runs());
         let vacuous = vacuous.min(rest - cut_off);
-        Rows { passed, failed, known, vacuous, cut_off, unreported: rest - cut_off - vacuous }
+        Rows { passed, failed, known, vacuous, cut_off, unreported: rest - cut_off - vacuous, unsorted: 0 }
+    }
+}
+
+impl From<&Tally> for Totals {
+    fn from(tally: &Tally) -> Self {
+        let (scenarios, known) = (tally.scenarios.clone(), tally.known.clone());
+        Totals { rows: tally.into(), scenarios, known, faults: tally.unchecked.evidence.faults() }
     }
 }
 

@@ -49,6 +49,16 @@ impl Owner {
         other == own || !other.exists() && other.file_name() == own.file_name()
     }
 
+    /// Whether both are the same system, as far as they say.
+    pub(crate) fn is_like(&self, other: &Owner) -> bool {
+        self.system == other.system && self.cluster.as_ref().zip(other.cluster.as_ref()).is_none_or(|(a, b)| a == b)
+    }
+
+    /// The first system of a directory, spelt as in its log.
+    pub(crate) fn own(directory: &Path) -> Option<Owner> {
+        [FIRST, LOG].into_iter().find_map(|file| files::json_lines(&directory.join(file)).ok()?.last())
+    }
+
     /// The first system of a directory. Earlier releases have left the tables of their last campaign.
     pub(crate) fn first(directory: &Path) -> Option<Owner> {
         let last_in = |file| files::json_lines::<Owner>(&directory.join(file)).ok()?.last();

@@ -1,6 +1,7 @@
-//! Live updates of open pages: the part of the overview that changes, as server-sent events.
+//! Live updates of open pages: a server-sent event tells them that they may have changed.
 
 use std::convert::Infallible;
+use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -13,14 +14,13 @@ use tokio::sync::watch::Sender;
 
 use crate::dashboard::Dashboard;
 use crate::dashboard::pages::overview;
-use engine::campaigns::campaign_log;
 
 /// The interval at which the directory is checked while a page is open.
 const EVERY: Duration = Duration::from_secs(1);
 /// The maximum number of pages that get updates.
 const WATCHERS_MAX: usize = 64;
 
-/// The newest content of the overview; empty while no page is open.
+/// A digest of what the pages show; empty while no page is open.
 #[derive(Default)]
 pub struct Live(Sender<Arc<str>>);
 
@@ -36,7 +36,11 @@ pub async fn watch(dashboard: Arc<Dashboard>) {
         let shared = dashboard.clone();
         let text = tokio::task::spawn_blocking(move || {
             let data = shared.store.read().ok()?;
-            Some(overview::changing(&data, campaign_log::now()).into_string())
+            let mut digest = DefaultHasher::new();
+            // The overview also has what changes without a file: ages, and the end of its campaign.
+            let overview = overview::page(&data, shared.store.directory(), shared.campaigns.as_ref());
+            (overview.into_string(), shared.store.stamp()).hash(&mut digest);
+            Some(format!("{:016x}", digest.finish()))
         });
         // If the directory cannot be read, no update is sent. The page shows the error when it is loaded again.
         if let Ok(Some(text)) = text.await {

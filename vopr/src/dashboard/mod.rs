@@ -1,9 +1,8 @@
 //! The web server behind `vopr dashboard`: pages about a data directory, for browsers of the local user.
 //!
-//! `guard.rs` checks every request before it is handled. `routes.rs` maps addresses to handlers. `pages/` has one file
-//! for each page. `parts/frame.rs` has the common frame, and `parts/charts.rs` the charts. `connections.rs` closes idle connections. `sources/store.rs` reads the
-//! directory again when it has changed, `live.rs` sends updates to open pages, `sources/replay.rs` replays a failure in
-//! a separate process, `sources/campaign.rs` runs a campaign, and `sources/kills.rs` has the measured kill matrix.
+//! `guard.rs` checks every request, `routes.rs` maps addresses to handlers, and `connections.rs` closes idle
+//! connections. `pages/` has one file for each page, `parts/` what they share, and `sources/` what they show. `live.rs`
+//! tells open pages of changes.
 //!
 //! The directory is untrusted. Requested names are looked up in the list of files that were read, so no part of an
 //! address becomes a path. No case from a file runs in this process, so a case cannot kill it.

@@ -16,6 +16,7 @@ use tokio::time::timeout;
 use crate::dashboard::guard::{Hosts, guard};
 use crate::dashboard::pages::{coverage, failure, invariant, overview, scenario};
 use crate::dashboard::parts::frame::{Section, page};
+use crate::dashboard::parts::summary;
 use crate::dashboard::sources::campaign::Campaigns;
 use crate::dashboard::{Dashboard, live};
 use engine::analysis::picture;
@@ -77,14 +78,18 @@ async fn run_blocking<T: Send + 'static>(
         .map_err(|error| failed(StatusCode::SERVICE_UNAVAILABLE, "That did not work", &error))
 }
 
-/// A page about the current content of the data directory.
+/// A page about the current content of the data directory. It updates itself.
 async fn about_data(
     dashboard: Arc<Dashboard>,
     section: Section,
     title: &'static str,
     content: impl FnOnce(&Directory, &Dashboard) -> Markup + Send + 'static,
 ) -> Result<Html<String>, Response> {
-    run_blocking(move || Ok(shown(section, title, &content(&*dashboard.store.read()?, &dashboard)))).await
+    run_blocking(move || {
+        let data = dashboard.store.read()?;
+        Ok(shown(section, title, &html! { div #live { (summary::left_out(&data)) (content(&data, &dashboard)) } }))
+    })
+    .await
 }
 
 fn failed(status: StatusCode, title: &str, text: &str) -> Response {
@@ -108,7 +113,10 @@ async fn overview_page(State(dashboard): Shared) -> Result<Html<String>, Respons
 
 /// Starts the campaign that a form asks for, and shows the overview. The guard has checked that the form is the dashboard's.
 async fn start_campaign(State(dashboard): Shared, form: String) -> Result<Redirect, Response> {
-    run_blocking(move || dashboard.campaigns.as_ref().map_or(Ok(()), |campaigns| campaigns.start(&form))).await?;
+    run_blocking(move || {
+        dashboard.campaigns.as_ref().map_or(Ok(()), |campaigns| campaigns.start(&form, &*dashboard.store.read()?))
+    })
+    .await?;
     Ok(Redirect::to("/"))
 }
 
@@ -131,7 +139,10 @@ async fn scenario_page(State(dashboard): Shared, Path(name): Path<String>) -> Re
 }
 
 async fn failures_page(State(dashboard): Shared) -> Result<Html<String>, Response> {
-    about_data(dashboard, Section::Failures, "Failures", |data, _| failure::list(data)).await
+    about_data(dashboard, Section::Failures, "Failures", |data, dashboard| {
+        failure::list(data, dashboard.store.directory())
+    })
+    .await
 }
 
 async fn failure_page(
@@ -158,6 +169,7 @@ async fn failure_page(
         return Ok(([(header::REFRESH, "1")], page).into_response());
     }
     let replay = job.result().await;
+    dashboard.replays.shown(failure);
     let content = failure::page(&data, found, dashboard.store.directory(), &replay);
     Ok(shown(Section::Failures, &title, &content).into_response())
 }

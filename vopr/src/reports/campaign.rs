@@ -27,7 +27,7 @@ impl<'a> Results<'a> {
         let shares =
             campaign.targets.iter().zip(&summary.shares).map(|(target, share)| (&*target.name, &share.unchecked));
         let unchecked = UncheckedReport::new(campaign.system, shares, Some(&campaign.output_directory), |_, _| None);
-        let check = unchecked.with_keys(summary.into());
+        let check = unchecked.checked.with_keys(summary.into());
         let whole = if !summary.findings.is_empty() || !summary.again.is_empty() {
             "VIOLATED".to_string()
         } else if summary.deaths.is_empty() {

@@ -15,7 +15,7 @@ use engine::base::terminal::rate;
 use engine::campaigns::finding::{Finding, WithStep};
 use engine::campaigns::functions::ProgramReach;
 use engine::campaigns::pairs::Ledger;
-use engine::execute::rows::Rows;
+use engine::campaigns::rows::Rows;
 use engine::search::fuzzing::campaign::{Campaign, Summary};
 
 /// The document, as one line.

@@ -107,7 +107,9 @@ pub(super) fn text(reports: &[KnownReport], wording: Wording, verbose: bool) -> 
     if !reports.is_empty() {
         text.push_str(&totals(reports));
         if let Some(folder) = met.iter().find_map(|report| report.file.as_deref()?.parent()).filter(|_| !lists_met) {
-            let _ = write!(text, "; {} has a file to replay for each", format::path(folder));
+            let saved = met.iter().filter(|report| report.file.is_some()).count();
+            let which = if saved == met.len() { "each".into() } else { format!("{saved} of them") };
+            let _ = write!(text, "; {} has a file to replay for {which}", format::path(folder));
         }
         let is_complete = verbose || lists_met && others.is_empty();
         text.push_str(if is_complete { "\n" } else { "; --verbose lists all causes\n" });
@@ -135,6 +137,6 @@ fn by_symptom(met: &[&KnownReport]) -> String {
 }
 
 /// An invariant, a rule or a cause in the terms of its system.
-pub(super) fn in_terms(entry: &str, wording: Wording) -> String {
+pub(crate) fn in_terms(entry: &str, wording: Wording) -> String {
     format::printable(&wording.of(entry.split([':', ',']).next().unwrap_or_default(), entry))
 }

@@ -67,7 +67,7 @@ fn remark_in(property: &str) -> Option<&str> {
 /// The number of runs with a remark that has one of these beginnings.
 pub(super) fn runs_with_remark(reached: &Counts, beginnings: &[&str]) -> u64 {
     let fits = |name: &str| remark_in(name).is_some_and(|it| beginnings.iter().any(|start| it.starts_with(start)));
-    reached.iter().filter(|(name, _)| fits(name)).map(|(_, runs)| runs).sum()
+    reached.iter().filter(|(name, _)| fits(name)).fold(0, |sum, (_, runs)| sum.saturating_add(*runs))
 }
 
 /// For each way in which a server has ended without a violation: the ending, its excuse, and the number of runs.

@@ -39,8 +39,9 @@ impl<'a> Results<'a> {
         let unchecked = UncheckedReport::new(exploration.system, parts, directory, |number, example| {
             Some(command(exploration, tolerance.limits, &selection[number], &example.seed.to_string()))
         });
-        let check =
-            unchecked.with_keys(Check::all(scenarios.iter().map(|scenario| scenario.check).chain(interruption)));
+        let check = unchecked
+            .checked
+            .with_keys(Check::all(scenarios.iter().map(|scenario| scenario.check).chain(interruption)));
         let is_untested = !interrupted && scenario::are_untested(scenarios);
         let verdict = if is_untested { ScenarioVerdict::Inconclusive } else { whole(check, scenarios) };
         Results {

@@ -7,7 +7,6 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 use engine::base::terminal::{BAD, DOUBTFUL, styled};
-use engine::base::verdict::{Check, Doubt};
 use engine::base::{format, text};
 use engine::campaigns::evidence::Evidence;
 use engine::campaigns::unchecked::{CutOffRuns, Example, Unchecked};
@@ -116,12 +115,6 @@ impl UncheckedReport {
         let missed = if let Some(entry) = entry { entry.missed(missed) } else { missed };
         let names: Vec<_> = missed.into_iter().map(name).collect();
         (!names.is_empty()).then(|| format!("these checks saw no data: {}", names.join(", ")))
-    }
-
-    /// The result of the runs, unless they have left a statement of the cluster file untested.
-    pub fn with_keys(&self, check: Check) -> Check {
-        let is_untested = check.is_green() && !self.checked.untested_keys().is_empty();
-        if is_untested { Check::Undecided(Doubt::Vacuous) } else { check }
     }
 
     /// Two lines for each reason.

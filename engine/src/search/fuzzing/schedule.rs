@@ -74,7 +74,7 @@ impl Campaign {
             repeated: 0,
         };
         running.summary.shares = self.targets.iter().map(|_| Share::default()).collect();
-        running.note(Record::Started(Started {
+        let beginning = Started {
             version: crate::base::version::VERSION.to_string(),
             system: self.system.name.to_string(),
             system_version: self.system.version.to_string(),
@@ -82,7 +82,8 @@ impl Campaign {
             targets: self.targets.iter().map(|target| target.name.clone()).collect(),
             jobs: self.jobs,
             seed: self.seed.to_string(),
-        }));
+        };
+        running.write(|log| log.write_started(beginning, &tolerance.known));
         if let Some(note) = platform::lacks(std::env::consts::OS) {
             terminal::tell(&note);
         }

@@ -460,9 +460,11 @@ impl Workers<'_, '_> {
     fn note(&mut self) {
         self.noted = Some(Instant::now());
         let progress = self.running.progress(self.turn.index);
-        let known = self.running.summary.shares[self.turn.index].known.values().sum();
-        let unchecked = self.running.summary.shares[self.turn.index].unchecked.clone();
-        self.running.write(|log| log.write_progress_of(progress, known, &unchecked, self.target.system));
+        let summary = &self.running.summary;
+        let verdict = summary.tally().unchecked.evidence.with_keys(summary.into());
+        let share = &summary.shares[self.turn.index];
+        let (totals, unchecked) = ((&share.tally).into(), share.unchecked.clone());
+        self.running.write(|log| log.write_progress(progress, totals, verdict, &unchecked, self.target.system));
     }
 
     fn note_step(&mut self, file: &Path, step: Option<String>) {

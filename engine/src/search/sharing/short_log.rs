@@ -38,7 +38,7 @@ impl Series {
             if let Record::Progress(it) = &mut point.line.record {
                 (it.checks, it.properties, it.reached.regions, it.reached.waypoints) = Default::default();
             }
-            (point.cut_off, point.without_data) = Default::default();
+            (point.cut_off, point.without_data, point.totals, point.verdict) = Default::default();
             self.points.push(point);
         }
         self.count += 1;

@@ -14,12 +14,12 @@ use crate::commands::overview::compare;
 use crate::commands::overview::source::Source;
 use crate::reports::finding::{self, labelled};
 use crate::reports::unchecked::UncheckedReport;
-use crate::reports::{functions, notes, pairs};
+use crate::reports::{functions, gaps, notes, pairs};
 use engine::base::error::Error;
 use engine::base::table::Table;
 use engine::base::terminal;
 use engine::base::terminal::{BAD, DOUBTFUL, count, grouped, rate, shown_rate, span, styled};
-use engine::campaigns::campaign_log::{Progress, now};
+use engine::campaigns::campaign_log::{self, Progress, now};
 use engine::campaigns::data_dir::{Active, Directory, Past, Sums, date};
 use engine::campaigns::functions::ProgramReach;
 use engine::campaigns::pairs::Ledger;
@@ -100,9 +100,13 @@ fn human(
 ) -> String {
     let mut text = findings(data, arguments.detailed);
     let Sums { runs, violated, elapsed } = Sums::of(data.latest());
+    let explorations = match data.explorations.len() {
+        0 => String::new(),
+        all => format!(" and {} of `run`", count(all, "call", "calls")),
+    };
     let _ = writeln!(
         text,
-        "{}: {} {} in {}, {}/s, {} of them with a violation",
+        "{}{explorations}: {} {} in {}, {}/s, {} of them with a violation",
         count(data.campaigns.len(), "campaign", "campaigns"),
         grouped(runs),
         if runs == 1 { "run" } else { "runs" },
@@ -116,15 +120,16 @@ fn human(
         let _ = writeln!(text, "{campaigns} running, with {jobs} and {speed} runs/s together");
         let _ = writeln!(text, "their files are copied to {}", engine::base::text::path(copy));
     }
-    let known = data.known_runs;
+    let known = data.totals().rows.known;
     if known > 0 {
         let _ = writeln!(text, "{} ended at a known cause", count(known as usize, "run", "runs"));
     }
+    text += &gaps::text(&gaps::of_directory(data));
     let died: u64 = data.campaigns.iter().map(Past::deaths).sum();
     if died > 0 {
         let _ = writeln!(text, "{}", styled(DOUBTFUL, count(died as usize, "worker died", "workers died")));
     }
-    text.push_str(&unchecked.text(data.campaigns.last().map_or("", |past| &past.started.system)));
+    text.push_str(&unchecked.text(data.searches().last().map_or("", |past| &past.started.system)));
     for (target, ledger) in ledgers {
         text.push_str(&pairs::line(target, ledger));
         text.extend(arguments.sites.then(|| pairs::table(ledger)));
@@ -295,10 +300,16 @@ fn findings(data: &Directory, has_all: bool) -> String {
     if let Some(more @ 1..) = causes.len().checked_sub(shown) {
         let _ = writeln!(text, "and {}; --detailed lists them", count(more, "more cause", "more causes"));
     }
-    for (file, why) in &data.unreadable {
+    for (file, why) in unreadable(data) {
         let _ = writeln!(text, "{} {}: {}", styled(DOUBTFUL, "unreadable"), printable(file), printable(why));
     }
     text + "\n"
+}
+
+/// The files that cannot be read, or only in part, and why.
+fn unreadable(data: &Directory) -> impl Iterator<Item = (&str, &str)> {
+    let log = data.damage.as_deref().map(|why| (campaign_log::NAME, why));
+    data.unreadable.iter().map(|(file, why)| (file.as_str(), why.as_str())).chain(log)
 }
 
 fn compact(data: &Directory) -> String {
@@ -347,7 +358,7 @@ fn as_json(data: &Directory, ledgers: &[(String, Ledger)], copy: Option<&Path>) 
         "seconds": elapsed.as_secs_f64(), "campaigns": campaigns.collect::<Vec<_>>(),
         "causes": causes.collect::<Vec<_>>(), "invariants": invariants.collect::<Vec<_>>(),
         "properties": data.properties(),
-        "unreadable": data.unreadable.iter().map(|(file, why)| json!({ "file": file, "why": why })).collect::<Vec<_>>(),
+        "unreadable": unreadable(data).map(|(file, why)| json!({ "file": file, "why": why })).collect::<Vec<_>>(),
     });
     value["pairs"] = ledgers.iter().map(|(target, ledger)| pairs::json(target, ledger)).collect();
     if let Some(copy) = copy {

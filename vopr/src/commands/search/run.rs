@@ -14,15 +14,15 @@ use crate::arguments::partition::Partition;
 use crate::arguments::{
     Common, Format, IgnoreArguments, OutputDirectory, ScenarioArguments, SystemArguments, stop_at_interrupt,
 };
-use crate::reports::ReportArguments;
 use crate::reports::kimberlite::Keys;
 use crate::reports::results::Results;
 use crate::reports::scenario::{DeathReport, FailureReport, ScenarioReport, ScenarioVerdict, VacuousRun, are_untested};
+use crate::reports::{ReportArguments, log};
 use crate::suites::rows::{self, SuiteRow};
 use crate::suites::share;
 use engine::analysis::minimize;
 use engine::base::error::Error;
-use engine::base::terminal::{Progress, grouped};
+use engine::base::terminal::{DOUBTFUL, Progress, grouped, styled, tell};
 use engine::base::text;
 use engine::base::verdict::Check;
 use engine::campaigns::unchecked::Example;
@@ -198,6 +198,13 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
     );
     results.check = of_share(results.check, &scenarios);
     failed = failed.or(rows::add(&row(&results, &scenarios)).err());
+    if directory.path.is_dir()
+        && let Err(error) = log::add_run(&directory.path, &exploration, &tolerance.known, &results, &scenarios)
+        && failed.is_none()
+    {
+        let (warning, path) = (styled(DOUBTFUL, "warning:"), text::path(&directory.path));
+        tell(&format!("{warning} these runs are not in the log of {path}: {error}"));
+    }
     if common.format == Format::Json {
         results.kimberlite = Keys::of(&exploration, &selection, &scenarios);
     }

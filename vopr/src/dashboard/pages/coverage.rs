@@ -5,7 +5,7 @@ use std::path::Path;
 use maud::{Markup, html};
 use sim::observers::coverage::REGIONS;
 
-use crate::dashboard::parts::{charts, frame, pairs, verdicts};
+use crate::dashboard::parts::{charts, frame, pairs, summary, verdicts};
 use engine::base::terminal::{count, grouped};
 use engine::base::{format, system_file};
 use engine::campaigns::campaign_log::Progress;
@@ -16,6 +16,9 @@ use engine::campaigns::pairs::Ledger;
 /// The number of campaigns drawn.
 const CAMPAIGNS_SHOWN: usize = 6;
 
+/// Before this time a campaign runs its corpus, and nearly every state is new to it.
+const WARM_UP_MILLISECONDS: u64 = 10_000;
+
 /// The number of untried faults that are named above their table.
 const FAULTS_NAMED: usize = 15;
 
@@ -25,6 +28,7 @@ pub fn page(data: &Directory, directory: &Path, query: &str) -> Markup {
     let ledgers = Ledger::all(directory, data);
     html! {
         h1 { "Coverage" }
+        (summary::notes(data))
         @if let Some(latest) = campaigns.clone().next() {
             h2 { "Is more time worth it?" }
             @for (target, series) in &latest.progress {
@@ -40,7 +44,7 @@ pub fn page(data: &Directory, directory: &Path, query: &str) -> Markup {
             p { "No campaign has reported its progress yet." }
         }
         @for (index, past) in campaigns.take(CAMPAIGNS_SHOWN).enumerate() {
-            details.campaign open[index == 0] {
+            details.campaign data-key={ (past.called()) " " (past.at) } open[index == 0] {
                 summary { h2 {
                     (format::printable(&past.started.system)) ", " (date(past.at)) " UTC"
                     @if past.name.is_some() { ", campaign " (past.called()) }
@@ -69,8 +73,10 @@ fn advice(series: &[(u64, Progress)], untried: Option<usize>, has_servers: bool)
     }
     let last = series.last().map(|(_, last)| last);
     let is_early = |early: &&Progress| last.is_some_and(|last| early.milliseconds <= last.milliseconds / 2);
-    let Some((half, last)) = series.iter().map(|(_, it)| it).rfind(is_early).zip(last) else {
-        return "The campaign is too short to tell.".into();
+    let half = series.iter().map(|(_, it)| it).rfind(is_early);
+    let Some((half, last)) = half.filter(|half| half.milliseconds >= WARM_UP_MILLISECONDS && half.runs > 0).zip(last)
+    else {
+        return "Too early to say.".into();
     };
     let new = last.reached.states.saturating_sub(half.reached.states);
     let seconds = grouped((last.milliseconds - half.milliseconds) / 1_000);
@@ -102,15 +108,22 @@ fn untested(data: &Directory, ledgers: &[(String, Ledger)]) -> Markup {
     if !checks.is_empty() {
         gaps.push(format!("Checks that no run reached: {}.", checks.join(", ")));
     }
-    if data.known_runs > 0 {
+    let totals = data.totals();
+    let inconclusive = totals.scenarios.iter().filter(|(_, rows)| rows.inconclusive() > rows.runs() / 2);
+    gaps.extend(inconclusive.map(|(name, rows)| {
+        let runs = count(rows.runs() as usize, "run", "runs");
+        format!("`{name}`: inconclusive in {} of {runs}.", grouped(rows.inconclusive()))
+    }));
+    if totals.rows.known > 0 {
         gaps.push(format!(
             "{} met a known bug, which may hide others.",
-            count(data.known_runs as usize, "run", "runs")
+            count(totals.rows.known as usize, "run", "runs")
         ));
     }
     gaps.extend(data.cut_off().map(|(target, runs)| format!("`{target}`: {}", runs.words())));
     html! {
         ul { @for gap in &gaps { li { (frame::sentence(gap)) } } }
+        p { a href="/scenarios" { "Scenarios" } " has the runs of each scenario, and those that never ran." }
         p.muted { "vopr cannot list what the workload never asks for, or the faults that the system rules out." }
     }
 }

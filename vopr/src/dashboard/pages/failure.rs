@@ -5,11 +5,12 @@ use std::path::Path;
 use maud::{Markup, PreEscaped, html};
 use scenarios::log_lines::error_in;
 
-use crate::dashboard::parts::frame;
+use crate::dashboard::parts::{frame, known, summary};
 use crate::dashboard::sources::replay::{Explanation, Replay};
 use engine::base::clock::Clock;
 use engine::base::terminal::count;
 use engine::base::{format, system_file};
+use engine::campaigns::campaign_log::now;
 use engine::campaigns::data_dir::{Directory, ListedFailure, OfCause};
 use engine::cases::violation::Violation;
 use engine::stored::description;
@@ -22,19 +23,34 @@ pub fn anchor(invariant: &str) -> String {
     invariant.chars().filter(|symbol| symbol.is_ascii_alphanumeric() || *symbol == '_').take(64).collect()
 }
 
-pub fn list(data: &Directory) -> Markup {
+pub fn list(data: &Directory, directory: &Path) -> Markup {
     let causes = data.causes();
     html! {
         h1 { "Failures" }
         p.lead {
-            (count(data.failures.len(), "failure", "failures")) " of " (count(causes.len(), "cause", "causes"))
-            ". A cause is a rule, and the step that broke it."
+            (count(data.failures.len(), "failure", "failures")) " of " (count(causes.len(), "signature", "signatures"))
+            ". A signature is a rule, and the event that broke it."
             @if data.more { " There are more files than are looked at." }
         }
-        p.filter hidden { label { "Filter " input #filter type="search" autocomplete="off" spellcheck="false"; } }
+        (summary::notes(data))
+        (frame::filter("Filter"))
         @for cause in &causes { (of_cause(cause, data)) }
-        @if data.failures.is_empty() { p { "Nothing was found, or nothing was saved here." } }
+        @if data.failures.is_empty() { (no_failure(data)) }
+        (known::section(data, directory))
         (unreadable(data))
+    }
+}
+
+/// Why the directory has no failure.
+fn no_failure(data: &Directory) -> Markup {
+    let rows = data.totals().rows;
+    html! {
+        p {
+            @if rows.failed > 0 { (count(rows.failed as usize, "run", "runs")) " failed, but the files are not here." }
+            @else if rows.runs() == 0 { "No run is recorded here." }
+            @else if rows.known > 0 { "No new bug was found." }
+            @else { "No bug was found." }
+        }
     }
 }
 
@@ -42,7 +58,7 @@ fn of_cause(cause: &OfCause, data: &Directory) -> Markup {
     let mut failures: Vec<_> = cause.failures.iter().map(|number| &data.failures[*number]).collect();
     failures.sort_by_key(|failure| failure.smallest().case.actions.len());
     html! {
-        section data-filtered {
+        section data-filtered data-key=(cause.identity.as_ref().map_or_default(engine::cases::cause::Cause::id)) {
             h2 id=(anchor(&cause.invariant)) { span.name { (format::printable(&data.worded(cause).0)) } }
             p.muted { (frame::sentence(&data.worded(cause).1)) "; " (shape(cause, data)) }
             (table(&failures))
@@ -141,11 +157,12 @@ pub fn causes(data: &Directory) -> Markup {
             }
         }
     };
+    let headers = ["invariant", "what broke", "how", "#files", "#actions", "the smallest"];
     html! {
-        @if data.failures.is_empty() { p { "Nothing was found so far." } }
-        @else { (frame::table("Causes", &["invariant", "what broke", "how", "#files", "#actions", "the smallest"], &rows)) }
+        @if data.failures.is_empty() { (no_failure(data)) }
+        @else { (frame::table("Signatures", &headers, &rows)) }
         @if let Some(more @ 1..) = causes.len().checked_sub(CAUSES_SHOWN) {
-            p { a href="/failures" { "All failures" } ", with " (count(more, "cause more", "causes more")) "." }
+            p { a href="/failures" { "All failures" } ", with " (count(more, "more signature", "more signatures")) "." }
         }
         @if !data.unreadable.is_empty() {
             p { a href="/failures#unreadable" { (count(data.unreadable.len(), "file", "files")) } " cannot be read." }
@@ -222,7 +239,7 @@ fn logs(replay: &Replay) -> Markup {
         @if replay.logs_left_out > 0 {
             p.muted { "The first " (replay.logs_left_out) " lines are left out; " code { "repro --verbose" } " prints all." }
         }
-        p.filter hidden { label { "Search " input #filter type="search" autocomplete="off" spellcheck="false"; } " " output {} }
+        (frame::filter("Search"))
         section.logs data-filtered { (frame::table("Logs", &["#time", "machine", "line"], &rows)) }
     }
 }
@@ -234,7 +251,8 @@ fn replayed(replay: &Result<Replay, String>, has_servers: bool) -> Markup {
     };
     html! {
         p.note.doubtful[!replay.same] {
-            "Run again here: " (replay.result) ". " (replay.events) " events, " (replay.time) " of virtual time."
+            "Run again here " (frame::ago(replay.at, now())) ": " (replay.result) ". "
+            (replay.events) " events, " (replay.time) " of virtual time."
         }
         @if let Some(explanation) = &replay.explanation { (explained(explanation, replay.clock)) }
         // The pictures of servers repeat the explanation.
@@ -345,7 +363,7 @@ fn others(data: &Directory, number: usize) -> Markup {
         cause.failures.iter().filter(|other| **other != number).map(|other| &data.failures[*other]).collect();
     html! {
         @if !others.is_empty() {
-            h2 { "Others of the same cause" }
+            h2 { "Others with the same signature" }
             (table(&others))
         }
     }

@@ -1,4 +1,4 @@
-//! The invariants page: how often each invariant was checked and broken, and which planted bug was caught by it in
+//! The invariants page: how often each invariant was checked and broken, and which planted bug proves it in
 //! which scenario.
 
 use std::collections::BTreeMap;
@@ -12,20 +12,19 @@ use sim::protocol::terms::stored_name;
 
 use crate::dashboard::pages::failure;
 use crate::dashboard::parts::{frame, verdicts};
-use crate::dashboard::sources::kills;
-use crate::dashboard::sources::kills::Kill;
+use crate::dashboard::sources::subject;
 use engine::base::terminal::grouped;
 use engine::campaigns::data_dir::{Data, Directory};
 use engine::systems::SystemEntry;
 
 pub fn page(data: &Directory) -> Markup {
     // The tables of planted bugs would be empty.
-    if kills::system(data).is_described() {
+    let Some(system) = subject::system(data).filter(|system| !system.is_described()) else {
         return html! { h1 { "Invariants" } p.lead { "What has to hold in every run." } (verdicts::section(data)) };
-    }
+    };
     let all: Vec<Scenario> = Scenario::all().collect();
-    let (checks, system) = (data.checks(), kills::system(data));
-    let rows = html! { @for name in NAMES { (row(name, checks.get(*name).copied().unwrap_or(0), data)) } };
+    let checks = data.checks();
+    let rows = html! { @for name in NAMES { (row(system, name, checks.get(*name).copied().unwrap_or(0), data)) } };
     html! {
         h1 { "Invariants" }
         p.lead {
@@ -35,16 +34,15 @@ pub fn page(data: &Directory) -> Markup {
         h2 { "Invariants and scenarios" }
         p.legend {
             span.key.there {} " the scenario is there for this invariant"
-            span.key.kills { "2" } " the number of planted bugs that it catches there, " (kills::source(system))
+            span.key.kills { "2" } " the number of planted bugs that it is meant to catch there"
             span.key.failed { "3" } " the number of failures here that broke it there"
         }
-        (matrix(&all, data))
+        (matrix(system, &all, data))
     }
 }
 
-fn row(name: &str, checks: u64, data: &Data) -> Markup {
+fn row(system: &SystemEntry, name: &str, checks: u64, data: &Data) -> Markup {
     let failures: Vec<_> = data.failures_of(name).collect();
-    let system = kills::system(data);
     let proves = |bug: &&Bug| bug.caught_by.iter().any(|by| stored_name(by) == name);
     html! {
         tr id=(name) {
@@ -62,9 +60,9 @@ fn row(name: &str, checks: u64, data: &Data) -> Markup {
 /// The number of failures by invariant and scenario.
 type Broken<'a> = BTreeMap<(&'a str, &'a str), u64>;
 
-fn matrix(all: &[Scenario], data: &Data) -> Markup {
-    let (mut broken, system) = (Broken::new(), kills::system(data));
-    for kmb in data.failures.iter().map(|failure| &failure.kmb) {
+fn matrix(system: &'static SystemEntry, all: &[Scenario], data: &Data) -> Markup {
+    let mut broken = Broken::new();
+    for kmb in data.own_failures().map(|failure| &failure.kmb) {
         let invariant = kmb.expected.iter().map(|expected| expected.invariant.as_str());
         invariant.for_each(|invariant| *broken.entry((invariant, &kmb.case.scenario)).or_default() += 1);
     }
@@ -86,17 +84,18 @@ fn matrix(all: &[Scenario], data: &Data) -> Markup {
     }
 }
 
-fn cell(system: &SystemEntry, invariant: &str, scenario: &Scenario, broken: &Broken) -> Markup {
+fn cell(system: &'static SystemEntry, invariant: &str, scenario: &Scenario, broken: &Broken) -> Markup {
     let there = scenario.invariants.contains(&invariant);
-    let caught = |kill: &Kill| stored_name(kill.invariant) == invariant;
-    let bugs: Vec<_> = kills::of(system, scenario.name).into_iter().filter(caught).map(|kill| kill.bug).collect();
+    let caught = |bug: &&Bug| bug.caught_by.iter().any(|by| stored_name(by) == invariant);
+    let bugs: Vec<_> =
+        subject::planted_in(system, scenario.name).into_iter().filter(caught).map(|bug| bug.name).collect();
     let failures = broken.get(&(invariant, scenario.name)).copied().unwrap_or_default();
     if !there && bugs.is_empty() && failures == 0 {
         return html! { td {} };
     }
     let mut title = format!("{invariant} in {}", scenario.name);
     if !bugs.is_empty() {
-        let _ = write!(title, "; catches {}", bugs.join(", "));
+        let _ = write!(title, "; planted bugs: {}", bugs.join(", "));
     }
     if failures > 0 {
         let _ = write!(title, "; failures here: {failures}");

@@ -8,12 +8,12 @@ use scenarios::{TARGETS, swarm};
 
 use crate::dashboard::pages::failure;
 use crate::dashboard::parts::charts::{curve, sparkline};
-use crate::dashboard::parts::{frame, verdicts};
+use crate::dashboard::parts::{frame, known, summary, verdicts};
 use crate::dashboard::sources::campaign::{Campaigns, MINUTES_MAX};
-use crate::dashboard::sources::kills;
+use crate::dashboard::sources::subject;
 use crate::offered::scenarios_of_servers;
+use engine::base::format;
 use engine::base::terminal::{count, grouped, rate, shown_rate, span};
-use engine::base::{format, text};
 use engine::campaigns::campaign_log::{Progress, now};
 use engine::campaigns::data_dir::{Directory, Past, Sums, date};
 
@@ -24,15 +24,22 @@ const CAMPAIGNS_SHOWN: usize = 12;
 pub fn page(data: &Directory, directory: &Path, campaigns: Option<&Campaigns>) -> Markup {
     html! {
         h1 { "Overview" }
-        p.lead { "What is in " code { (format::printable(&directory.to_string_lossy())) } ". This page updates itself." }
-        @match campaigns.map(Campaigns::running) {
-            None => {}
-            Some(Some(target)) => form.campaign method="post" action="/campaigns/stop" {
+        p.lead {
+            "What is in " code { (format::printable(&directory.to_string_lossy())) }
+            @if let Some(system) = &data.system { " about " span.name { (format::printable(system)) } }
+            ". This page updates itself."
+        }
+        @match (campaigns.map(Campaigns::running), subject::system(data)) {
+            (None, _) => {}
+            (Some(None), None) => p.muted {
+                "To replay and to search from here, name the system or its cluster file with " code { "--system" } "."
+            }
+            (Some(Some(target)), _) => form #stop.campaign method="post" action="/campaigns/stop" {
                 "A campaign of " strong { (target) } " was started here. " button { "Stop" }
             }
-            Some(None) => form.campaign method="post" action="/campaigns/start" {
+            (Some(None), Some(system)) => form #start.campaign method="post" action="/campaigns/start" {
                 label { "Search " select name="target" {
-                    @if let Some(system) = Some(kills::system(data)).filter(|system| system.is_described()) {
+                    @if system.is_described() {
                         option selected { (swarm::NAME) }
                         @for scenario in scenarios_of_servers(system) { option { (scenario.name) } }
                     } @else {
@@ -43,41 +50,43 @@ pub fn page(data: &Directory, directory: &Path, campaigns: Option<&Campaigns>) -
                 button { "Start" }
             }
         }
-        div #live { (changing(data, now())) }
+        (results(data, now()))
     }
 }
 
-/// The part of the page that changes.
-pub fn changing(data: &Directory, now: u64) -> Markup {
-    let Sums { runs, violated, elapsed } = Sums::of(data.latest());
+fn results(data: &Directory, now: u64) -> Markup {
+    let Sums { runs, elapsed, .. } = Sums::of(data.latest());
     let checks = data.checks().values().fold(0_u64, |sum, checks| sum.saturating_add(*checks));
-    let causes = data.causes().len();
-    let died = data.campaigns.iter().map(Past::deaths).sum::<u64>() as usize;
-    let most = data.latest().max_by_key(|progress| progress.reached.states);
+    let signatures = format!("of {}", count(data.causes().len(), "signature", "signatures"));
+    let died = data.campaigns.iter().map(Past::deaths).sum::<u64>();
+    let most = data.campaigns.iter().flat_map(Past::latest).max_by_key(|progress| progress.reached.states);
     let active = data.active(now);
     // Those that run come first: in a fleet, the newest may have come and gone.
     let mut shown: Vec<_> = data.campaigns.iter().rev().collect();
     shown.sort_by_key(|past| !data.is_running(past, now));
     html! {
+        (summary::notes(data))
         div.tiles {
             @if active.campaigns > 1 {
                 (frame::tile(&grouped(active.campaigns as u64), "campaigns running", &format!("{} workers, {} runs/s", grouped(active.jobs as u64), grouped(active.runs_per_second))))
             }
-            (frame::tile(&grouped(runs), "runs", &format!("{}/s in {}", shown_rate(runs, elapsed), span(elapsed))))
-            (frame::tile(&grouped(violated), "runs with a violation", ""))
-            (frame::tile(&grouped(data.failures.len() as u64), "failures", &format!("of {}", count(causes, "cause", "causes"))))
+            (frame::counted(runs, ["run", "runs"], &format!("{}/s in {}", shown_rate(runs, elapsed), span(elapsed))))
+            (summary::tiles(data.totals().rows))
+            (frame::counted(data.failures.len() as u64, ["failure saved", "failures saved"], &signatures))
             @if let Some(most) = most {
                 (frame::tile(&grouped(most.reached.states as u64), "states", &format!("in {}, the most of a target", format::printable(&most.target))))
             }
             (frame::tile(&short(checks), "invariant checks", ""))
-            @if died > 0 { (frame::tile(&grouped(died as u64), "workers died", "")) }
+            @if died > 0 { (frame::counted(died, ["worker died", "workers died"], "")) }
         }
         (verdicts::section(data))
         h2 { "Findings" }
         (failure::causes(data))
+        (known::sentence(data))
         h2 { "Campaigns" }
         @if data.campaigns.is_empty() {
-            p { "None has been here yet. " code { (format::program()) " fuzz --time 60s" (text::system_file_option().unwrap_or_default()) } " begins one." }
+            p { "None has been here yet. This begins one:" }
+            (frame::command_with(&["fuzz", "--time", "60s"], &subject::options(data)))
         }
         @for past in shown.iter().take(CAMPAIGNS_SHOWN) { (campaign(data, past, now)) }
         @if data.campaigns.len() > CAMPAIGNS_SHOWN {
@@ -105,16 +114,21 @@ fn campaign(data: &Directory, past: &Past, now: u64) -> Markup {
     let most = targets.first().filter(|series| series.len() > 1).map(|series| growth(series));
     let rows = html! { @for series in targets { (target(series)) } };
     html! {
-        section.card {
+        section.card data-key={ (past.called()) " " (past.at) } {
             h3 {
                 span.badge.(class) { (state) }
                 " " (format::printable(&engine::systems::names::system_title(&started.system, &started.system_version)))
                 @if !started.bugs.is_empty() { " with " (frame::names(started.bugs.iter().map(String::as_str))) }
+                " " (summary::verdict(past))
             }
             p.muted {
                 @if past.name.is_some() { "Campaign " strong { (past.called()) } " · began " } @else { "Began " }
-                (date(past.at)) " UTC · " (when) " · " (count(started.jobs, "worker", "workers"))
-                " · seed " (format::printable(&started.seed)) " · " (count(past.found, "new finding", "new findings"))
+                (date(past.at)) " UTC · " (when)
+                // A damaged log may lack these.
+                @if started.jobs > 0 {
+                    " · " (count(started.jobs, "worker", "workers")) " · seed " (format::printable(&started.seed))
+                }
+                " · " (count(past.found, "new finding", "new findings"))
                 @if past.deaths() > 0 { " · " (count(past.deaths() as usize, "worker", "workers")) " died" }
             }
             @if past.progress.is_empty() { p.muted { "It has not reported its progress yet." } }
@@ -167,8 +181,6 @@ fn short(number: u64) -> String {
 
 #[cfg(test)]
 mod tests {
-    use std::collections::BTreeMap;
-
     use super::*;
     use engine::campaigns::campaign_log::Started;
 
@@ -176,16 +188,7 @@ mod tests {
     fn a_campaign_without_recent_records_is_not_shown_as_running() {
         let data = Directory::default();
         let started = Started { jobs: 1, ..Started::default() };
-        let mut past = Past {
-            name: None,
-            started,
-            at: 100,
-            last: 1_000,
-            ended: false,
-            progress: BTreeMap::new(),
-            found: 0,
-            died: 0,
-        };
+        let mut past = Past { started, at: 100, last: 1_000, ..Past::default() };
         assert_eq!(state(&data, &past, 1_010).0, "running");
         assert_eq!(state(&data, &past, 2_000).0, "silent");
         past.ended = true;

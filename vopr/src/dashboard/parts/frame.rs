@@ -54,6 +54,9 @@ pub fn page(section: Section, title: &str, content: &Markup) -> Markup {
                         }
                     }
                 }
+                p #offline.note.doubtful role="alert" hidden {
+                    "No connection to vopr dashboard: this page may be out of date. Trying again."
+                }
                 main #content tabindex="-1" { (content) }
                 footer { "vopr " (engine::base::version::VERSION) span #connection hidden {} }
             }
@@ -75,6 +78,11 @@ pub fn sentence(text: &str) -> Markup {
 /// A large number with its label.
 pub fn tile(number: &str, of: &str, more: &str) -> Markup {
     html! { div.tile { strong { (number) } span { (of) } @if !more.is_empty() { small { (more) } } } }
+}
+
+/// The same for a number of things, with the label for one and for several.
+pub fn counted(number: u64, [one, several]: [&str; 2], more: &str) -> Markup {
+    tile(&grouped(number), if number == 1 { one } else { several }, more)
 }
 
 /// A table that scrolls horizontally if it is too wide.
@@ -101,7 +109,21 @@ pub fn number(number: u64) -> Markup {
 /// A command to copy. Paths in it are quoted by [`format::path_argument`].
 pub fn command(arguments: &[&str]) -> Markup {
     let system = engine::base::text::system_file_option().unwrap_or_default();
-    html! { div.command { code { (format::program()) " " (arguments.join(" ")) (system) } } }
+    command_with(arguments, &system)
+}
+
+/// The same with these options for the system.
+pub fn command_with(arguments: &[&str], options: &str) -> Markup {
+    html! { div.command { code { (format::program()) " " (arguments.join(" ")) (options) } } }
+}
+
+/// A field that filters the rows of the sections with `data-filtered`. The script shows it.
+pub fn filter(label: &str) -> Markup {
+    html! {
+        p.filter hidden {
+            label { (label) " " input #filter type="search" autocomplete="off" spellcheck="false"; } " " output {}
+        }
+    }
 }
 
 /// A link to a scenario. A scenario from a file has no page.

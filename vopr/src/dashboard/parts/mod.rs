@@ -2,5 +2,7 @@
 
 pub(super) mod charts;
 pub(super) mod frame;
+pub(super) mod known;
 pub(super) mod pairs;
+pub(super) mod summary;
 pub(super) mod verdicts;

@@ -40,7 +40,8 @@ pub fn section(data: &Directory) -> Markup {
     rows.sort_by_key(|row| row.verdict);
     // The log does not say what a run has broken if its cause is known, or if its file was removed.
     let found: usize = data.campaigns.iter().map(|past| past.found).sum();
-    let is_complete = data.known_runs == 0 && found <= data.failures.len();
+    let (rows_of_runs, saved) = (data.totals().rows, data.own_failures().count());
+    let is_complete = rows_of_runs.known == 0 && found <= saved && (rows_of_runs.failed == 0 || saved > 0);
     let table = |rows: &[VerdictRow<'_>]| {
         let lines = html! { @for row in rows { (row.line(is_complete)) } };
         frame::table("Properties", &["verdict", "property or invariant", "evidence"], &lines)
@@ -49,7 +50,7 @@ pub fn section(data: &Directory) -> Markup {
     let (first, rest) = rows.split_at(violated.max(SHOWN).min(rows.len()));
     html! {
         @if !first.is_empty() { h2 { "Properties" } (table(first)) }
-        @if !rest.is_empty() { details { summary { (rest.len()) " more" } (table(rest)) } }
+        @if !rest.is_empty() { details #more-properties { summary { (rest.len()) " more" } (table(rest)) } }
     }
 }
 
@@ -94,20 +95,20 @@ fn properties(data: &Directory) -> Vec<VerdictRow<'_>> {
 }
 
 fn invariants(data: &Directory) -> Vec<VerdictRow<'_>> {
-    let of_failures = data.failures.first().map_or("", |failure| &failure.kmb.case.system);
-    let system = data.campaigns.last().map_or(of_failures, |past| &past.started.system);
+    let system = data.system.as_deref().unwrap_or_default();
     let runs = data.latest().fold(0_u64, |sum, progress| sum.saturating_add(progress.runs));
     let checks = data.checks();
     let judged = SystemEntry::find(system).ok().filter(|_| runs > 0).into_iter().flat_map(SystemEntry::judged_by);
     let mut names: Vec<&str> = judged.collect();
-    names.extend(data.failures.iter().filter_map(|failure| Some(&*failure.kmb.expected.as_ref()?.invariant)));
+    names.extend(data.own_failures().filter_map(|failure| Some(&*failure.kmb.expected.as_ref()?.invariant)));
     names.retain(|name| *name != property::NAME);
     names.sort_unstable();
     names.dedup();
-    // For servers, a machine does most checks, and nobody counts those.
-    let counts_checks = SystemEntry::find(system).is_ok_and(|system| !system.is_described());
+    let is_library = SystemEntry::find(system).is_ok_and(|system| !system.is_described());
     let row = |name| {
         let failures: Vec<_> = data.failures_of(name).collect();
+        // Nobody counts the checks of servers, or those of a system's own invariants.
+        let counts_checks = is_library && sim::invariants::NAMES.contains(&name);
         let checks = checks.get(name).copied().unwrap_or(0);
         let (verdict, evidence) = if !failures.is_empty() {
             (Verdict::Violated, String::new())

@@ -5,10 +5,11 @@ use std::path::PathBuf;
 use std::sync::{Mutex, PoisonError};
 
 use crate::child_campaign::Campaign;
+use crate::dashboard::sources::subject;
 use engine::base::error::Error;
 use engine::base::project;
+use engine::campaigns::data_dir::Data;
 use engine::search::targets::Target;
-use engine::systems::{SystemEntry, default_system};
 
 /// The longest campaign in minutes.
 pub const MINUTES_MAX: u32 = 24 * 60;
@@ -32,13 +33,14 @@ impl Campaigns {
         running.as_ref().map(|(target, _)| target.clone())
     }
 
-    /// Starts a campaign as a form asks for it: `target=combined&minutes=10`.
+    /// Starts a campaign on the system of the directory, as a form asks for it: `target=combined&minutes=10`.
     ///
     /// # Errors
     /// One line, if the form asks for something else, or a campaign is running.
-    pub fn start(&self, form: &str) -> Result<(), Error> {
+    pub fn start(&self, form: &str, data: &Data) -> Result<(), Error> {
         let value = |name: &str| form.split('&').find_map(|part| part.strip_prefix(name)?.strip_prefix('='));
-        let system = project::named_system().map_or(Ok(default_system()), SystemEntry::find)?;
+        let system =
+            subject::system(data).ok_or_else(|| Error::usage("name the system of this directory with --system"))?;
         let target = Target::find(system, value("target").unwrap_or_default(), None)?.name;
         let minutes = value("minutes").and_then(|minutes| minutes.parse().ok());
         let minutes: u32 = minutes
@@ -51,8 +53,10 @@ impl Campaigns {
             ["fuzz", &target, "--stop-at-eof", "--time", &format!("{minutes}m")].map(String::from).to_vec();
         // The campaign finds the project's system by itself, and checks that this program has its code.
         let of_project = project::Project::find()?.and_then(|project| project.system);
-        let other = project::named_system().filter(|name| Some(*name) != of_project.as_deref());
+        let other =
+            project::named_system().or(data.system.as_deref()).filter(|name| Some(*name) != of_project.as_deref());
         arguments.extend(other.map(|name| format!("--system={name}")));
+        arguments.extend(subject::has_built_in_list(data).then(|| format!("--known={}", project::BUILT_IN)));
         let child = Campaign::start(&arguments, &self.directory)
             .map_err(|error| Error::Io(format!("cannot start a campaign: {error}; try again")))?;
         *self.running.lock().unwrap_or_else(PoisonError::into_inner) = Some((target, child));

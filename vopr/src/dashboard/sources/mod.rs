@@ -1,7 +1,7 @@
-//! The sources of the pages: the data directory, replays of its failures, the campaign that a page starts, and the measured kill matrix.
+//! The sources of the pages: the data directory, its system, replays, and the campaign that a page starts.
 
 pub(super) mod campaign;
-pub(super) mod kills;
 mod progress;
 pub(crate) mod replay;
 pub(super) mod store;
+pub(super) mod subject;

@@ -1,10 +1,11 @@
 //! Replays a failure in a separate process. The case is untrusted, and the system under test may hang or die on it.
-//! Results are cached, so a case is replayed once.
+//! A result is kept only while a new replay would give the same.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::AtomicBool;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use std::time::SystemTime;
 
 use serde::{Deserialize, Serialize};
 use sim::Verdict;
@@ -15,7 +16,8 @@ use engine::analysis::explain::explain_run;
 use engine::analysis::timeline;
 use engine::base::clock::Clock;
 use engine::base::error::Error;
-use engine::base::{format, printed};
+use engine::base::{format, printed, system_file};
+use engine::campaigns::campaign_log::now;
 use engine::campaigns::data_dir::ListedFailure;
 use engine::execute::replay::{Replayed, Replayer};
 use engine::process::report::report_on;
@@ -29,6 +31,10 @@ use engine::systems::Engine;
 const AT_ONCE: usize = 2;
 /// The maximum number of cached results.
 const KEPT: usize = 64;
+/// The systems whose code is not part of this program, and may change at any time.
+const LOADED: [&str; 2] = [system_file::SYSTEM, "c-library"];
+/// The seconds for which the result of such a system waits for the page that has asked for it.
+const WAITS: u64 = 5;
 /// The number of observations shown up to the violation.
 const AROUND: usize = 40;
 /// The number of log lines that a page has.
@@ -37,6 +43,8 @@ const LINES_MAX: usize = 10_000;
 /// The result of a replay.
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub struct Replay {
+    /// When it ended, in seconds since 1970.
+    pub at: u64,
     /// Whether the result is the expected one, as text.
     pub result: String,
     /// Whether the result is the expected one.
@@ -119,6 +127,7 @@ impl Replay {
             text: format::printable(&note.line),
         });
         Ok(Replay {
+            at: now(),
             result: replay.verdict.words().to_string(),
             same: replay.verdict == Replayed::Compared(Comparison::Same),
             events: outcome.events,
@@ -142,6 +151,8 @@ type Shown = Arc<Result<Replay, String>>;
 pub struct Job {
     result: watch::Receiver<Option<Shown>>,
     progress: PathBuf,
+    /// When it ended, in seconds since 1970.
+    ended: Arc<OnceLock<u64>>,
 }
 
 impl Job {
@@ -150,17 +161,32 @@ impl Job {
         done.unwrap_or_else(|| Arc::new(Err("the replay was given up".to_string())))
     }
 
+    fn is_stale(&self) -> bool {
+        self.ended.get().is_some_and(|ended| now() > ended + WAITS)
+    }
+
     /// How much of the run has passed; `None` before its start.
     pub fn percent(&self) -> Option<u64> {
         progress::read(&self.progress)
     }
 }
 
+/// The file, the name and the digest of its case, and when the cluster file was written.
+type Key = (String, String, Option<u64>, Option<SystemTime>);
+
+fn key(failure: &ListedFailure) -> Key {
+    let cluster = system_file::named().and_then(|file| file.metadata().ok()?.modified().ok());
+    (failure.smallest_file().to_string(), failure.smallest().name(), failure.smallest().digest, cluster)
+}
+
+fn is_loaded(failure: &ListedFailure) -> bool {
+    LOADED.contains(&failure.kmb.case.system.as_str())
+}
+
 /// The cached replays.
 pub struct Replays {
     directory: PathBuf,
-    /// By the file and the name of the case in it.
-    kept: Mutex<BTreeMap<(String, String), Job>>,
+    kept: Mutex<BTreeMap<Key, Job>>,
     turns: Arc<Semaphore>,
 }
 
@@ -171,24 +197,37 @@ impl Replays {
 
     /// The replay of the smallest case of a failure. The first request starts it, and it outlives that request.
     pub fn of(&self, failure: &ListedFailure) -> Job {
-        let key = (failure.smallest_file().to_string(), failure.smallest().name());
+        let key = key(failure);
         let mut kept = self.kept.lock().unwrap_or_else(PoisonError::into_inner);
         if kept.len() >= KEPT && !kept.contains_key(&key) {
             kept.retain(|_, job| job.result.borrow().is_none());
         }
-        kept.entry(key).or_insert_with_key(|(file, _)| self.start(self.directory.join(file))).clone()
+        if is_loaded(failure) && kept.get(&key).is_some_and(Job::is_stale) {
+            kept.remove(&key);
+        }
+        kept.entry(key).or_insert_with_key(|(file, ..)| self.start(self.directory.join(file))).clone()
+    }
+
+    /// A page has shown the result. If the code of the system may change, the next page gets a new replay.
+    pub fn shown(&self, failure: &ListedFailure) {
+        if is_loaded(failure) {
+            self.kept.lock().unwrap_or_else(PoisonError::into_inner).remove(&key(failure));
+        }
     }
 
     fn start(&self, path: PathBuf) -> Job {
         let ((done, result), turns) = (watch::channel(None), self.turns.clone());
         let file = tempfile::NamedTempFile::new().ok().map(tempfile::NamedTempFile::into_temp_path);
         let progress = file.as_deref().map_or_default(Path::to_path_buf);
+        let job = Job { result, progress, ended: Arc::default() };
+        let ended = job.ended.clone();
         tokio::spawn(async move {
             let _turn = turns.acquire().await;
             let shown = tokio::task::spawn_blocking(move || in_another_process(&path, file.as_deref())).await;
+            ended.get_or_init(now);
             done.send_replace(shown.ok().map(Arc::new));
         });
-        Job { result, progress }
+        job
     }
 }
 

@@ -26,6 +26,11 @@ impl Store {
         &self.directory
     }
 
+    /// A value that changes with the files.
+    pub fn stamp(&self) -> Option<Stamp> {
+        stamp(&self.directory)
+    }
+
     /// The current content of the directory. This blocks, so it must not be called on the thread that serves requests.
     pub fn read(&self) -> Result<Arc<Directory>, Error> {
         // The lock is held while reading: concurrent callers wait and get the same result.
@@ -36,7 +41,7 @@ impl Store {
         {
             return Ok(data.clone());
         }
-        let data = Arc::new(Directory::read(&self.directory)?);
+        let data = Arc::new(Directory::of_one_system(&self.directory)?);
         // The metadata is older than the content, so a concurrent write causes another read next time.
         *cached = stamp.map(|stamp| (stamp, data.clone()));
         Ok(data)
