@@ -42,6 +42,7 @@ pub struct Cluster<'a> {
     commands: Vec<(String, String)>,
     keys: Keys,
     faults: Vec<(String, Fault)>,
+    has_only_own_faults: bool,
     reports: Reports,
     budget: Budget,
     known: Option<PathBuf>,
@@ -127,6 +128,13 @@ impl<'a> Cluster<'a> {
     /// varies only the delays, the order of threads and the [steps](Host::step). Faults with one name happen together.
     pub fn fault(mut self, name: &str, fault: Fault) -> Self {
         self.faults.push((name.into(), fault));
+        self.only_own_faults()
+    }
+
+    /// Keeps vopr from adding faults to those of the test, such as [`Host::cut`]. It still varies the delays, the order
+    /// of threads and what a power failure loses.
+    pub fn only_own_faults(mut self) -> Self {
+        self.has_only_own_faults = true;
         self
     }
 
@@ -216,11 +224,11 @@ impl<'a> Cluster<'a> {
     #[inline(never)]
     fn serve(self, job: &Job, index: usize) -> ! {
         let check_state = self.watch_state(job);
-        let Cluster { layout, closures, keys, faults, reports, .. } = self;
+        let Cluster { layout, closures, keys, faults, has_only_own_faults, reports, .. } = self;
         let Some((_, main)) = closures.into_iter().find(|(name, _)| *name == job.closure) else {
             panic!("the test has no host `{}` here; it has to build the same cluster each time", job.closure)
         };
-        if !faults.is_empty() && job.closure == CLIENT {
+        if has_only_own_faults && job.closure == CLIENT {
             // vopr would otherwise time the faults by the client's traffic.
             tell("cue");
         }
@@ -258,7 +266,7 @@ impl<'a> Cluster<'a> {
 
     fn search(&self, number: usize) -> Result<(), String> {
         self.check()?;
-        let scenario = (!self.faults.is_empty()).then(|| fault::scenario(&self.faults, &self.layout)).transpose()?;
+        let scenario = self.has_only_own_faults.then(|| fault::scenario(&self.faults, &self.layout)).transpose()?;
         let file = |start: &[String], defaults| self.file(start, number, defaults);
         Search::new(number, &file, scenario, self.known.as_deref())?.run(self.budget)
     }

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 /// The first version that can run these tests. Later ones keep its commands.
-const VERSION_MIN: (u32, u32) = (0, 8);
+const VERSION_MIN: (u32, u32) = (0, 9);
 
 /// The value of a variable, unless it is empty.
 pub(crate) fn variable(name: &str) -> Option<OsString> {
@@ -58,7 +58,7 @@ mod tests {
 
     #[test]
     fn versions_are_compared_by_their_numbers() {
-        let fits = ["vopr 0.7.0", "vopr 0.8.0-dev (0a1b)", "vopr 0.10.0", "vopr 1.0.0", "other 9.0.0", ""];
+        let fits = ["vopr 0.8.0", "vopr 0.9.0-dev (0a1b)", "vopr 0.10.0", "vopr 1.0.0", "other 9.0.0", ""];
         assert_eq!(fits.map(|it| version(it) >= Some(VERSION_MIN)), [false, true, true, true, false, false]);
     }
 }

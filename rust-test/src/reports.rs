@@ -33,7 +33,8 @@ impl Rule {
 
     fn apply(&mut self, Line { host, json, .. }: &Line) {
         if let Err(why) = job::caught(|| (self.check)(host, json)) {
-            tell(&format!("always_or_unreachable 0 {}\t{host} reports `{json:.200}`, and {why}", self.name));
+            let (name, kind) = (&self.name, short(self.kind));
+            tell(&format!("always_or_unreachable 0 {name}\t{host} reports `{json:.200}` of the type {kind}: {why}"));
         }
     }
 }

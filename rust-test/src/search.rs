@@ -94,7 +94,7 @@ impl<'a> Search<'a> {
         // With given faults, the fuzzer has little to change, and fresh seeds reach more.
         let is_random = self.scenario.is_some() && !is_campaign;
         let mut search = self.vopr(if is_random { "run" } else { "fuzz" }, &cluster);
-        search.args((!is_random).then_some("--stop-on-first"));
+        search.arg("--stop-on-first");
         search.arg("--output-dir").arg(&data).arg(format!("--jobs={jobs}")).args(self.known());
         search.args(iterations.or((!is_campaign).then_some(budget.runs)).map(|runs| format!("--runs={runs}")));
         search.args(seed.or((!is_campaign).then_some(1)).map(|seed| format!("--seed={seed}")));
@@ -126,7 +126,7 @@ impl<'a> Search<'a> {
         let lines = printed.lines().filter(|line| !line.starts_with("Next, to "));
         // A Rust test has assertions, and need not state properties.
         let lines = lines.filter(|line| !line.ends_with("saw no data: property (no process reached one)"));
-        let lines = lines.filter(|line| !line.contains(reports::USED));
+        let lines = lines.filter(|line| !line.contains(reports::USED) && !line.starts_with("properties of the system"));
         let scenario = self.scenario.as_deref().unwrap_or_default();
         lines.filter_map(|line| fault::reworded(line, scenario)).collect::<Vec<_>>().join("\n")
     }

@@ -298,6 +298,11 @@ impl ScenarioType {
     }
 }
 
+/// Whether a test asks for this action by name. Its assertions may count on the effect, so no search may change it.
+pub fn is_cued(action: &Action) -> bool {
+    action.when.site().and_then(|site| site.name.text()).is_some_and(|name| name.starts_with("after the cue `"))
+}
+
 impl Scenario {
     fn of_entry(entry: &'static Entry, phase: u8, kind: Option<ScenarioType>) -> Scenario {
         Scenario {
@@ -415,7 +420,11 @@ impl Scenario {
 
     fn case_with_own_config(&self, system: &str, bugs: &[String], plan: &Plan) -> Case {
         let seed = plan.seed.into();
-        let mut actions = if plan.bare { Vec::new() } else { self.own_actions(seed, self.liar(plan.liar)) };
+        let has_own = !plan.bare || self.file.is_some();
+        let mut actions = if has_own { self.own_actions(seed, self.liar(plan.liar)) } else { Vec::new() };
+        if plan.bare {
+            actions.retain(is_cued);
+        }
         let applies = |action: &&Action| self.own.has_rounds || action.when != When::InOrder;
         for action in plan.actions.iter().filter(applies).filter(|action| settings::draws_of(action).is_none()) {
             let Some(what) = self.allow(action) else { continue };

@@ -46,7 +46,7 @@ impl Exploration {
         stop: &AtomicBool,
         progress: &mut dyn FnMut(u64),
     ) -> Result<Result<Explored, Death>, Error> {
-        explore_runs(self, 0..self.iterations, tolerance, scenario, stop, progress)
+        explore_runs(self, 0..self.iterations, tolerance, scenario, stop, &mut |tally| progress(tally.runs))
     }
 }
 
@@ -57,7 +57,7 @@ pub fn explore_runs(
     tolerance: &Tolerance,
     scenario: &Scenario,
     stop: &AtomicBool,
-    progress: &mut dyn FnMut(u64),
+    progress: &mut dyn FnMut(&Tally),
 ) -> Result<Result<Explored, Death>, Error> {
     let Exploration { system, bugs, ignored, seed, faults, check_determinism, coverage, .. } = exploration.clone();
     let order = Order {
@@ -75,7 +75,7 @@ pub fn explore_runs(
     let mut tally = Tally::default();
     let mut fatal = workers.run(Source::Seeds(numbers.start, numbers.end), stop, &mut |_, batch| {
         tally.merge(batch);
-        progress(tally.runs);
+        progress(&tally);
     })?;
     let elapsed = started.elapsed();
     // After a failure nobody is misled by a pass.

@@ -115,7 +115,8 @@ fn do_dry_run(cluster: &'static Cluster, end: Option<SetupEnd>) -> Result<DryRun
 
 /// The mistake of the set-up, if there are servers and the test has reached none. Other checks may not need it to.
 fn unreached(cluster: &Cluster, setup: &mut Setup, work: Work, has_passed: bool) -> Option<String> {
-    let has_other_checks = cluster.keys.final_check.is_some() || setup.seen.first_check.is_some();
+    let has_other_checks =
+        cluster.keys.final_check.is_some() || setup.seen.first_check.is_some() || setup.stage.has_shared_notes();
     let target = setup.stage.nodes.last()?.machine.last_target();
     if !cluster.keys.is_test
         || work.reached != 0

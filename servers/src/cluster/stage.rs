@@ -53,6 +53,11 @@ impl Stage {
         self.nodes.iter_mut().for_each(|node| node.set_clocks(BOOTED + self.now, self.shared.epoch() + self.now));
     }
 
+    /// Whether processes have told each other something, as for a rule across hosts.
+    pub(super) fn has_shared_notes(&self) -> bool {
+        !self.shared.services.borrow().notes.is_empty()
+    }
+
     fn follow_script(&mut self) -> Result<(), String> {
         let machines = self.nodes.len() as u8;
         for (id, node) in (0..).zip(&mut self.nodes) {

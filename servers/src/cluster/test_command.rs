@@ -12,6 +12,7 @@ use sim::{Invariant, Time};
 
 use super::dry_run;
 use super::ending::rule_of;
+use super::file::DryRun;
 use super::file::Work;
 use super::invariants::{TestPasses, report_test_pass};
 use super::node::{Ended, Exit, Purpose};
@@ -168,8 +169,14 @@ impl Servers {
 
     /// Whether faults have met the traffic so far, as the end of a sentence.
     pub(super) fn exposure(&self, env: &World<'_>) -> &'static str {
+        let has_own = |kind: fn(&DryRun) -> bool| {
+            self.site.run().has_phases && dry_run::of(self.site.cluster, true).is_ok_and(|it| kind(&it))
+        };
         match faults_so_far(env) {
+            // A test knows best when its own faults matter.
+            _ if has_own(|it| it.has_script) => " under faults",
             0 => " before any fault",
+            _ if has_own(|it| it.has_cues) => " under faults",
             _ if self.site.run().traffic.has_met_fault => " under faults",
             _ => ", but no fault met its traffic",
         }

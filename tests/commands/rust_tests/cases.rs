@@ -325,6 +325,29 @@ fn scripted_faults() {
 }
 
 #[test]
+fn only_scripted() {
+    elect([1, 2]).only_own_faults().run(|client| {
+        thread::sleep(SECOND);
+        client.restart("node-1");
+        thread::sleep(SECOND);
+        assert_eq!(client.reports::<u64>().len(), 3);
+    });
+}
+
+/// It asks the wrong node, until the package has the file `AIMED`. A search that went on would take minutes.
+#[test]
+fn counts_on_its_fault() {
+    nodes().runs(1_000_000).fault("pause", Fault::pause("node-0", 5 * SECOND)).run(|client| {
+        let is_aimed = std::path::Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/AIMED")).exists();
+        add("node-0", 1);
+        add("node-1", 1);
+        client.inject("pause");
+        thread::sleep(4 * SECOND);
+        assert!(try_to_add(if is_aimed { "node-0" } else { "node-1" }, 2).is_err(), "the pause has no effect");
+    });
+}
+
+#[test]
 fn scripted_at_no_host() {
     store(true).run(|client| {
         add("store", 1);

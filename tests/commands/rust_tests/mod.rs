@@ -120,7 +120,7 @@ fn init_adds_the_test_and_a_workflow_and_changes_nothing_else() {
 fn without_a_vopr_that_fits_the_test_fails_and_says_how_to_get_one() {
     let install = format!("cargo install --locked --path {}", root().join("vopr").display());
     says(case("groups").env("VOPR_PROGRAM", "/no/vopr"), false, &["has not run", "cannot be started", &install]);
-    says(case("groups").env("VOPR_PROGRAM", "true"), false, &["needs vopr 0.8 or later", &install]);
+    says(case("groups").env("VOPR_PROGRAM", "true"), false, &["needs vopr 0.9 or later", &install]);
 }
 
 #[test]
@@ -246,6 +246,19 @@ fn scripted_faults_last_until_the_test_ends_them_and_get_others_on_top() {
     let summary = says(&mut case("scripted_faults"), true, &["injected faults"]);
     assert!(!summary.contains("with 0 injected"), "{summary}");
     says(&mut case("scripted_at_no_host"), false, &["has not tested", "there is no host `stor`"]);
+}
+
+#[test]
+fn a_test_can_have_only_its_own_faults_and_a_client_that_only_reads_reports() {
+    let summary = says(&mut case("only_scripted"), true, &["in 5 runs, the test passed under faults"]);
+    assert!(!summary.contains("little was tested"), "{summary}");
+}
+
+#[test]
+fn minimizing_keeps_a_fault_that_the_test_counts_on() {
+    says(&mut case("counts_on_its_fault"), false, &["the pause has no effect"]);
+    fs::write(store().join("AIMED"), "").unwrap();
+    says(case("counts_on_its_fault").env("VOPR_ITERATIONS", "3"), true, &["no longer fails"]);
 }
 
 #[test]

@@ -55,6 +55,9 @@ pub(crate) struct Arguments {
     /// Make no further run of a scenario after this time, such as 60s or 5m [default: no limit]
     #[arg(long, value_name = "TIME", value_parser = parse_duration)]
     time: Option<Duration>,
+    /// Stop at the first failure
+    #[arg(long)]
+    stop_on_first: bool,
     /// The seed of the first run, from which all other seeds are derived [default: random]
     #[arg(long, env = "VOPR_SEED", value_name = "S")]
     seed: Option<u64>,
@@ -142,15 +145,16 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
         }
         number += 1;
         let count = runs.end - runs.start;
-        let (start, mut is_out_of_time) = (Instant::now(), false);
-        let explored = explore_runs(&exploration, runs, &tolerance, scenario, &stop, &mut |done| {
-            if done > 0 && arguments.time.is_some_and(|time| start.elapsed() >= time) {
-                is_out_of_time |= !stop.swap(true, Ordering::Relaxed);
+        let (start, mut is_enough) = (Instant::now(), false);
+        let explored = explore_runs(&exploration, runs, &tolerance, scenario, &stop, &mut |tally| {
+            let (done, is_late) = (tally.runs, arguments.time.is_some_and(|time| start.elapsed() >= time));
+            if done > 0 && is_late || arguments.stop_on_first && tally.violated > 0 {
+                is_enough |= !stop.swap(true, Ordering::Relaxed);
             }
             let (name, done_here, of) = (scenario.name, grouped(done), grouped(count));
             progress.set(before + done, || format!("{name} ({number} of {applicable}): {done_here} of {of} runs"));
         });
-        stop.fetch_and(!is_out_of_time, Ordering::Relaxed);
+        stop.fetch_and(!is_enough, Ordering::Relaxed);
         before += count;
         if arguments.save_passed
             && let Ok(Ok(explored)) = &explored
@@ -179,11 +183,12 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
                     minimize::beside(file, arguments.jobs, minimize::time_for_one(cost.0, cost.1), &stop);
             }
         }
+        let is_last = arguments.stop_on_first && report.check == Check::Violated;
         scenarios.push(report);
         if common.verbose {
             progress.tell(&format!("{}: {:?}", scenario.name, scenarios[scenarios.len() - 1].verdict));
         }
-        if stop.load(Ordering::Relaxed) {
+        if is_last || stop.load(Ordering::Relaxed) {
             break;
         }
     }
