@@ -1,6 +1,6 @@
 """Makes the zip of seeds that ClusterFuzzLite and OSS-Fuzz want of a packed corpus: seeds.py FILE.corpus ZIP.
 
-docs/reference/formats.md has the layout. `vopr corpus unpack` does the same for a folder; here, vopr would have to be built
+docs/internals/formats.md has the layout. `vopr corpus unpack` does the same for a folder; here, vopr would have to be built
 without the sanitizer first.
 """
 

@@ -1,5 +1,5 @@
 //! Measures runs and events per second of this simulator and of a peer, in paired rounds that alternate, so that other
-//! load on the machine affects both equally. docs/internals/measuring.md says what is compared and what is not.
+//! load on the machine affects both equally. benches/README.md says what is compared and what is not.
 
 mod args;
 mod bare_queue;

@@ -1,4 +1,4 @@
-# Eight runners that share a bucket for an hour every night: docs/guides/many-machines.md.
+# Eight runners that share a bucket for an hour every night: docs/guides/campaigns.md.
 # Copy it to .github/workflows/, and set the variables VOPR_STORE (s3://BUCKET/vopr) and AWS_REGION, and the two secrets.
 name: fleet
 on:

@@ -1,4 +1,4 @@
-# Eight campaigns of four workers that share a bucket for eight hours: docs/guides/many-machines.md.
+# Eight campaigns of four workers that share a bucket for eight hours: docs/guides/campaigns.md.
 # Set the image (deploy/Containerfile builds one) and the bucket, then:
 #
 #   kubectl create secret generic vopr-store --from-literal=AWS_ACCESS_KEY_ID=... \

@@ -90,7 +90,7 @@ func (r *replica) advanceChange() {
 	default:
 		add(pb.ConfChangeAddNode, added)
 		add(pb.ConfChangeRemoveNode, now.new&^r.wanted)
-		// With the default, the library leaves the joint way by itself, and panics: docs/findings/etcd-raft.md.
+		// With the default, the library leaves the joint way by itself, and panics: results/findings/etcd-raft.md.
 		if len(change.Changes) > 1 && variant != autoLeave {
 			change.Transition = pb.ConfChangeTransitionJointExplicit
 		}

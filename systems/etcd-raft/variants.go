@@ -13,7 +13,7 @@ const (
 	entriesNotSynced         = "entries-not-synced"
 	snapshotWithoutHardState = "snapshot-without-hard-state"
 
-	// What the library allows, and docs/findings/etcd-raft.md warns of.
+	// What the library allows, and results/findings/etcd-raft.md warns of.
 	autoLeave           = "auto-leave"
 	leaderRemovesItself = "leader-removes-itself"
 	keepsJointSnapshot  = "keeps-joint-snapshot"

@@ -1,6 +1,6 @@
 //! Tests of published systems: they pass random runs of every scenario that applies to them, with the same result
 //! twice, and at least 95 % of the runs show what the scenario is for. The version with the known bug that is part of this build does not pass the same runs. (Versions that need a
-//! workspace of their own are tested there, see docs/reference/systems.md.)
+//! workspace of their own are tested there, see systems/README.md.)
 
 use engine::entry::check::{check_bugs, check_ignoring};
 use noraft_system::Noraft;

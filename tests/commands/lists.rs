@@ -62,6 +62,20 @@ fn help_and_version_are_no_errors() {
 }
 
 #[test]
+fn help_fits_two_screens() {
+    let here = directory();
+    for command in ["", "run", "fuzz", "repro", "regress", "new", "init", "timeline", "minimize", "corpus pack"] {
+        let help = crate::support::stdout(&mut vopr(here.path(), &format!("{command} --help")), 0);
+        assert!(help.lines().count() <= 80, "{help}");
+        assert_eq!(
+            help.contains("Rare options:"),
+            ["fuzz", "repro", "regress", "minimize"].contains(&command),
+            "{help}"
+        );
+    }
+}
+
+#[test]
 fn help_has_headings_with_the_common_commands_and_options_first() {
     let here = directory();
     for (line, parts) in [

@@ -9,7 +9,7 @@ use crate::support::{directory, json, stdout, vopr};
 
 /// The example in the documentation.
 fn documented() -> &'static str {
-    let page = include_str!("../../docs/reference/scenario-files.md");
+    let page = include_str!("../../docs/reference/scenarios.md");
     let start = page.find("```toml\n").expect("an example") + "```toml\n".len();
     &page[start..start + page[start..].find("```").expect("its end")]
 }

@@ -138,7 +138,7 @@ fn a_deadly_input_of_the_store_is_saved_and_the_search_goes_on() {
     assert_eq!(files(&here.path().join("store/vopr-1/findings")).len(), 1, "a death is a finding");
     let deadly = first["deaths"][0]["input"].as_str().expect("a path");
     dying(here.path(), &format!("corpus pack {deadly} --output deadly.corpus")).assert().code(0);
-    // The names as docs/reference/formats.md has them.
+    // The names as docs/internals/formats.md has them.
     let name = |name: &str, more: &str| {
         format!("{name}-{}", &blake3::hash(format!("{name}\n{more}").as_bytes()).to_hex()[..12])
     };

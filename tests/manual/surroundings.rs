@@ -52,16 +52,16 @@ fn steps() -> anyhow::Result<()> {
     use std::{env, fs};
     use arbitrary::{Arbitrary, Unstructured};
     type Change = u8;
-    //@ steps 1
+    //@ assertions 6
     Ok(())
 }
 
 mod library {
-    //@ test-your-system 9
+    //@ libraries 9
 }
 
 mod invariant {
-    //@ properties 3
+    //@ assertions 3
 }
 
 mod replica {
@@ -75,7 +75,7 @@ mod replica {
 
     mod liars {
         use vopr::{Feature, Profile};
-        //@ lies 2
+        //@ byzantine-faults 2
     }
 
     impl System for Replica {
@@ -83,40 +83,40 @@ mod replica {
         type Durable = Vec<Request>;
         const NAME: &'static str = "manual";
         const VERSION: &'static str = "1";
-        //@ test-your-system 2
-        //@ lies 1
-        //@ properties 4
-        //@ without-a-log 1
+        //@ libraries 2
+        //@ byzantine-faults 1
+        //@ assertions 4
+        //@ libraries 10
 
         fn boot(env: &mut Env<'_, Self>, id: ReplicaId, spec: &ClusterSpec, log: Vec<Request>) -> Self {
             let held = Vec::new();
-            //@ test-your-system 3
+            //@ libraries 3
         }
         fn crash(self) -> Vec<Request> { self.log }
         fn deliver(&mut self, env: &mut Env<'_, Self>, _: ReplicaId, (start, entries): Self::Message) {
-            //@ test-your-system 4
-            //@ test-your-system 8
+            //@ libraries 4
+            //@ libraries 8
         }
         fn request(&mut self, env: &mut Env<'_, Self>, request: Request) {
-            //@ test-your-system 5
+            //@ libraries 5
         }
     }
 
     impl Replica {
-        //@ test-your-system 1
-        //@ test-your-system 7
+        //@ libraries 1
+        //@ libraries 7
 
         fn execute(&mut self, env: &mut Env<'_, Self>, request: &Request, [replica, token]: [u64; 2]) {
-            //@ test-your-system 6
-            //@ properties 5
+            //@ libraries 6
+            //@ assertions 5
         }
         fn first_neglected_duty(&self) -> Option<&str> { None }
         fn properties(&self, commit: u64, last: u64, missing: &[u64], queue: &[u64]) {
-            //@ properties 1
-            //@ properties 2
+            //@ assertions 1
+            //@ assertions 2
         }
     }
 
     type MyReplica = Replica;
-    //@ other-fuzzers 1
+    //@ campaigns 1
 }

@@ -10,8 +10,14 @@ use crate::support::{command, directory, example};
 const NOT_RUN: [&str; 8] = ["dashboard", "hunt", "regress", "/shared/", "out/main/", "crash-4f2a", "other/", ".toml"];
 
 /// A command with one of these texts finds a violation. All others exit with 0.
-const FAILING: [&str; 5] =
-    ["--bug ", "repro results/", "stale-read.edn", "--consistency serializable", "fuzz --system crdt-map"];
+const FAILING: [&str; 6] = [
+    "kimberlite --stop-on-first",
+    "--bug ",
+    "repro results/",
+    "stale-read.edn",
+    "--consistency serializable",
+    "fuzz --system crdt-map",
+];
 
 /// The words of a line up to its comment, as a shell splits them.
 fn words(line: &str) -> Vec<String> {

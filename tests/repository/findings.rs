@@ -6,7 +6,7 @@ use std::fs;
 use crate::repository::tidy::root;
 
 fn page(name: &str) -> String {
-    fs::read_to_string(root().join("docs/findings").join(name)).expect("a page")
+    fs::read_to_string(root().join("results/findings").join(name)).expect("a page")
 }
 
 /// The findings of a page by their numbers, each in one line.
@@ -32,8 +32,11 @@ fn each_finding_has_one_origin_and_the_totals_are_right() {
     let table = index.split("\n## ").find(|section| section.starts_with("How they were found")).expect("a section");
     let mut all = [0; 4];
     let mut unreported = [0; 4];
-    for file in fs::read_dir(root().join("docs/findings")).expect("a folder") {
+    for file in fs::read_dir(root().join("results/findings")).expect("a folder") {
         let name = file.expect("an entry").file_name().into_string().expect("a name");
+        if name.strip_suffix(".md").is_none() {
+            continue;
+        }
         let mut left = findings(&page(&name));
         let row = table.lines().find_map(|line| line.split_once(&format!("]({name}) |"))).unwrap_or_default().1;
         for (column, cell) in row.split_terminator('|').enumerate() {
@@ -50,6 +53,9 @@ fn each_finding_has_one_origin_and_the_totals_are_right() {
         assert!(table.contains(&row), "the index lacks the totals {row}");
     }
     let blind = unreported[0];
-    assert!(index.contains(&format!("found {blind} for which")), "the index should count {blind}");
+    assert!(
+        page("../../docs/findings/README.md").contains(&format!("found {blind} for which")),
+        "the index should count {blind}"
+    );
     assert!(page("../../README.md").contains(&format!("[{blind} bugs for which")), "the README should count {blind}");
 }

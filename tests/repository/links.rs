@@ -31,9 +31,10 @@ fn leads_somewhere(page: &Path, link: &str) -> bool {
 
 #[test]
 fn every_relative_link_leads_to_a_file_and_a_heading() {
-    let folders = [".", "corpus", "docs", "docs/findings", "docs/guides", "docs/internals", "docs/reference"];
+    let folders = ". benches corpus docs docs/findings docs/guides docs/internals docs/reference examples/servers fuzz \
+        results/findings systems systems/kimberlite systems/raft";
     let (mut count, mut broken) = (0, Vec::new());
-    for page in folders.into_iter().flat_map(pages) {
+    for page in folders.split_whitespace().flat_map(pages) {
         let text = prose(&page);
         let links = text.split("](").skip(1).filter_map(|rest| Some(rest.split_once(')')?.0));
         for link in links.filter(|link| !link.contains("://")) {

@@ -25,10 +25,10 @@ fn the_numbers_of_scenarios_and_invariants_are_right() {
 }
 
 #[test]
-fn every_scenario_is_in_the_section_of_its_phase() {
+fn every_scenario_is_in_the_section_of_its_group() {
     let text = page("docs/reference/scenarios.md");
     for scenario in ScenarioType::ALL.iter().map(|kind| kind.create_scenario()).chain(scenarios::Scenario::attacks()) {
-        let heading = format!("Phase {}:", scenario.phase);
+        let heading = format!("Group {}:", scenario.phase);
         let section = text.split("\n## ").find(|section| section.starts_with(&heading)).expect("a section");
         assert!(section.contains(&format!("\n| `{}` |", scenario.name)), "{heading} has no {}", scenario.name);
     }
@@ -36,9 +36,9 @@ fn every_scenario_is_in_the_section_of_its_phase() {
 
 #[test]
 fn every_invariant_has_a_line_on_its_page() {
-    let text = page("docs/reference/invariants.md");
+    let text = page("docs/reference/workloads.md");
     for name in sim::invariants::NAMES.iter().copied().chain(sim::invariants::bft::SENTENCES.map(|(name, _)| name)) {
-        assert!(text.contains(&format!("\n| `{name}` ")), "docs/reference/invariants.md has no line for {name}");
+        assert!(text.contains(&format!("\n| `{name}` ")), "docs/reference/workloads.md has no line for {name}");
     }
 }
 
@@ -49,9 +49,13 @@ fn every_command_has_a_line_on_the_page_of_commands() {
     let commands = help.split_once("Usage:").and_then(|(_, rest)| rest.split_once("\nOptions:")).expect("a list").0;
     let names: Vec<_> =
         commands.lines().filter_map(|line| line.strip_prefix("  ")?.split_whitespace().next()).collect();
-    assert!(names.len() >= 24, "{help}");
+    assert_eq!(
+        names.len(),
+        18 + usize::from(cfg!(feature = "dashboard")) + usize::from(cfg!(feature = "tui")),
+        "{help}"
+    );
     let lines = page("docs/reference/commands.md");
-    for name in names {
+    for name in names.into_iter().chain(["bench", "bugs", "export", "hunt", "man", "matrix"]) {
         assert!(
             lines.contains(&format!("\n| `vopr {name}")),
             "docs/reference/commands.md has no line for `vopr {name}`"

@@ -24,11 +24,15 @@ fn excerpt(printed: &str, patterns: &[&str]) -> String {
     lines.concat()
 }
 
-/// Runs the first block of a guide. For each command but `cd`, `expected` has the exit code and the lines to show.
+/// Runs the first block of a guide, or of its section `GUIDE#HEADING`.
+/// For each command but `cd`, `expected` has the exit code and the lines to show.
 fn transcript(guide: &str, start: &Path, expected: &[(i32, &[&str])]) {
+    let (guide, heading) = guide.split_once('#').unwrap_or((guide, ""));
     let page = root().join(format!("docs/guides/{guide}.md"));
     let text = fs::read_to_string(&page).expect("a page");
-    let (before, rest) = text.split_once("```console\n").expect("a block");
+    let section = text.find(&format!("# {heading}")).expect("the heading");
+    let (before, rest) = text.split_at(section + text[section..].find("```console\n").expect("a block"));
+    let rest = &rest["```console\n".len()..];
     let (block, after) = rest.split_once("```").expect("its end");
     let (mut here, mut expected, mut written) = (start.to_path_buf(), expected.iter(), String::new());
     for line in block.lines().filter_map(|line| line.strip_prefix("$ ")) {
@@ -41,8 +45,7 @@ fn transcript(guide: &str, start: &Path, expected: &[(i32, &[&str])]) {
         let line = line.replace(FAILURE, &failure.to_string_lossy());
         // A new crate takes minutes to build, so its template runs in its place.
         let mut command = match (line.split_once(" -- "), guide) {
-            (Some((_, arguments)), "without-a-log") => command(&example("no_log"), start, arguments),
-            (Some((_, arguments)), "properties") => vopr(start, &format!("{arguments} --system primary-backup")),
+            (Some((_, arguments)), "assertions") => vopr(start, &format!("{arguments} --system primary-backup")),
             (Some((_, arguments)), _) => command(&example("black_box_program"), start, arguments),
             (None, _) => vopr(&here, line.strip_prefix("vopr ").expect("a command of vopr")),
         };
@@ -82,19 +85,23 @@ fn known_bugs() {
 }
 
 #[test]
-fn lies() {
-    transcript("lies", directory().path(), &[(1, &[]), (0, &["lying", "seen:"])]);
+fn byzantine_faults() {
+    transcript("byzantine-faults", directory().path(), &[(1, &[]), (0, &["lying", "seen:"])]);
 }
 
 #[test]
 fn many_machines() {
-    transcript("many-machines", directory().path(), &[(0, &[]), (0, &[]), (0, &["2 campaigns|:", "0 failures"])]);
+    transcript(
+        "campaigns#Many machines",
+        directory().path(),
+        &[(0, &[]), (0, &[]), (0, &["2 campaigns|:", "0 failures"])],
+    );
 }
 
 #[test]
 #[cfg(feature = "primary-backup")]
-fn properties() {
-    transcript("properties", directory().path(), &[(0, &[]), (0, &["properties of", " always ", " sometimes "])]);
+fn assertions() {
+    transcript("assertions", directory().path(), &[(0, &[]), (0, &["properties of", " always ", " sometimes "])]);
 }
 
 #[test]
@@ -113,15 +120,6 @@ fn servers() {
 }
 
 #[test]
-fn test_your_system() {
-    transcript(
-        "test-your-system",
-        directory().path(),
-        &[(0, &[]), (1, &["no order explains the answers: ", "of violation"])],
-    );
-}
-
-#[test]
-fn without_a_log() {
-    transcript("without-a-log", directory().path(), &[(1, &["different members: ", "of violation"])]);
+fn libraries() {
+    transcript("libraries", directory().path(), &[(0, &[]), (1, &["no order explains the answers: ", "of violation"])]);
 }

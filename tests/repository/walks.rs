@@ -62,14 +62,14 @@ fn a_server_is_tested_from_nothing_to_the_picture_of_a_failure() {
 
 #[test]
 fn a_system_without_a_log_is_tested_up_to_a_real_bug() {
-    let commands = commands("docs/guides/without-a-log.md", "## 3. Run it", "## 5. ");
+    let commands = commands("docs/guides/libraries.md", "## A system without a log", "\n## ");
     let (planted, real) = ("an update does not reach every node", "the same updates give different members");
     walk(directory().path(), &commands, &[(0, "passed"), (1, planted), (1, real), (0, real), (0, "")]);
 }
 
 #[test]
 fn a_list_of_known_causes_turns_a_campaign_green() {
-    let commands = commands("docs/guides/known-bugs.md", "# Known bugs", "\n## ");
+    let commands = commands("docs/guides/known-bugs.md", "# CI and known bugs", "\n## ");
     walk(directory().path(), &commands, &[(1, "violation"), (0, "known.toml"), (0, "no new bug")]);
 }
 
@@ -77,7 +77,7 @@ fn a_list_of_known_causes_turns_a_campaign_green() {
 #[test]
 fn the_long_checks_run_the_commands_of_their_guides() {
     for (page, from, to, script) in [
-        ("docs/guides/test-your-system.md", "## Start with a black box", "\n## ", "scripts/installs"),
+        ("docs/guides/libraries.md", "## Start with a black box", "\n## ", "scripts/installs"),
         ("docs/reference/kimberlite.md", "## Your checkout", "\n## ", "scripts/checkout"),
     ] {
         let text = fs::read_to_string(root().join(script)).expect("a script").replace("\"$vopr\"", "vopr");

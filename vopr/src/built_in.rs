@@ -1,4 +1,4 @@
-//! The systems that are built in beside the reference protocol, each behind a Cargo feature (docs/reference/systems.md).
+//! The systems that are built in beside the reference protocol, each behind a Cargo feature (systems/README.md).
 
 use engine::systems::{self, SystemEntry};
 

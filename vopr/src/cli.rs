@@ -33,7 +33,7 @@ struct Arguments {
 const AFTER_HELP: &str = "\
 `help COMMAND` describes a command and its options.
 Exit codes: 0 all passed, 1 a violation was found or nothing was checked, 2 wrong usage, 3 an I/O error.
-`repro`, `regress` and `check` exit with 4, 5 or 6 if they cannot decide; see docs/reference/commands.md.
+`repro`, `regress` and `check` exit with 4, 5 or 6 if they cannot decide; see docs/reference/verdicts.md.
 Environment variables: VOPR_SYSTEM, VOPR_KNOWN, VOPR_DATA_DIR, VOPR_SEED, VOPR_ITERATIONS, VOPR_NO_COLOR, NO_COLOR.
 The nearest vopr.toml can set the systems, the known causes and the data directory.";
 

@@ -1,5 +1,5 @@
 //! The log of the campaigns in a data directory: a line of JSON for each thing that happened, in [`NAME`]. `vopr fuzz` adds to
-//! it and goes on from it; `vopr stats` and whatever watches a campaign read it. docs/reference/formats.md has the fields.
+//! it and goes on from it; `vopr stats` and whatever watches a campaign read it. docs/internals/formats.md has the fields.
 //!
 //! Several campaigns may write at the same time, so each has a name, which is in all of its lines.
 //!
@@ -318,11 +318,11 @@ mod tests {
 
     #[test]
     fn the_page_has_every_field_of_a_line() {
-        let page = include_str!("../../../docs/reference/formats.md");
+        let page = include_str!("../../../docs/internals/formats.md");
         for record in [progress(1), Record::Started(Started::default())] {
             let line = serde_json::to_value(&record).unwrap();
             for field in line.as_object().unwrap().keys() {
-                assert!(page.contains(&format!("`{field}`")), "docs/reference/formats.md has no `{field}`");
+                assert!(page.contains(&format!("`{field}`")), "docs/internals/formats.md has no `{field}`");
             }
         }
     }

@@ -1,6 +1,6 @@
 //! The functions of servers that the campaigns of a data directory have reached, as a file of JSON lines.
 //!
-//! All workers append to it. docs/reference/formats.md has the fields.
+//! All workers append to it. docs/internals/formats.md has the fields.
 
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};

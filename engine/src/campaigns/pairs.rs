@@ -1,7 +1,7 @@
 //! The ledger of a target's pairs of a site and a fault, as a file of JSON lines in the data directory.
 //!
 //! All workers append to it, and read what the others have added before they choose a pair. So they divide the table among them,
-//! and a later campaign goes on where they stopped. docs/reference/formats.md has the fields.
+//! and a later campaign goes on where they stopped. docs/internals/formats.md has the fields.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;

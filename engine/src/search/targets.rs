@@ -60,7 +60,7 @@ pub fn scenario_of(text: &str, path: &Path) -> Result<Scenario, Error> {
 
 /// An error of a scenario file. If it is about an unknown name, it ends with the nearest known one, not with all of them.
 pub fn with_nearest(message: &str) -> String {
-    let otherwise = "see docs/reference/scenario-files.md";
+    let otherwise = "see docs/reference/scenarios.md";
     let next = if let Some(name) = message.strip_prefix("there is no setting ") {
         let settings = sim::Config::default().settings();
         suggestion(name, settings.iter().map(|setting| setting.name), otherwise)

@@ -1,4 +1,4 @@
-//! All fuzz targets for AFL++. The argument is the name of the target; docs/guides/other-fuzzers.md has the commands.
+//! All fuzz targets for AFL++. The argument is the name of the target; docs/guides/campaigns.md has the commands.
 //!
 //! The slots of the protocol-state map are recorded in IJON's part of AFL++'s map, which has half as many slots, in
 //! addition to the edges of the code.

@@ -1,4 +1,4 @@
-//! Scenario files: a scenario in TOML, with the same parts as a built-in one. docs/reference/scenario-files.md describes the
+//! Scenario files: a scenario in TOML, with the same parts as a built-in one. docs/reference/scenarios.md describes the
 //! format.
 //!
 //! A setting that is not given has the value of [`Config::default`]. The scenario's own faults are the script of a

@@ -34,7 +34,7 @@ pub const BUGS: &[Bug] = &[
         name: "dropped-before-installed",
         breaks: "the log is dropped while the snapshot that replaces it is still being installed",
         caught_by: &["no_panic", "log_consistency"],
-        origin: "docs/findings/openraft.md",
+        origin: "results/findings/openraft.md",
         target: "combined",
         scenarios: &["repair_sync_timeout"],
     },

@@ -1,6 +1,6 @@
 /*
  * Recognizes the wrong steps of known bugs, so that a later violation has the bug as its diagnosis.
- * The numbers are those of docs/findings/c-raft.md.
+ * The numbers are those of results/findings/c-raft.md.
  */
 #include <string.h>
 

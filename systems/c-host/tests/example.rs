@@ -10,7 +10,7 @@ use sim::{Outcome, RunOptions, System, Verdict, World};
 
 const SEEDS: u64 = 100;
 
-/// Compiles the example as docs/guides/test-your-system.md says, and loads it.
+/// Compiles the example as docs/guides/libraries.md says, and loads it.
 fn compiled(name: &str, flags: &[&str]) -> Functions {
     let folder = PathBuf::from(env!("CARGO_MANIFEST_DIR"));
     let library = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(name);

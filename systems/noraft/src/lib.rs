@@ -1,6 +1,6 @@
 //! The published crate `noraft`, a Raft without I/O, as a system under test.
 //!
-//! It is the successor of `raftbare`, whose adapter it shares by links. What was found in both is in docs/findings/raftbare.md.
+//! It is the successor of `raftbare`, whose adapter it shares by links. What was found in both is in results/findings/raftbare.md.
 #![forbid(unsafe_code)]
 
 mod adapter;

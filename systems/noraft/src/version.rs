@@ -17,7 +17,7 @@ pub const BUGS: &[Bug] = &[
         name: "filters-as-documented",
         breaks: "requests for votes that could disrupt a leader are dropped, however long that leader has been silent",
         caught_by: &["liveness"],
-        origin: "docs/findings/raftbare.md",
+        origin: "results/findings/raftbare.md",
         target: "combined",
         scenarios: &[],
     },
@@ -70,7 +70,7 @@ impl Numbers {
         self.watch_repair(message);
     }
 
-    /// Detects finding 8 of docs/findings/raftbare.md. Only a repair that advances counts, so that the entry in known.toml hides no
+    /// Detects finding 8 of results/findings/raftbare.md. Only a repair that advances counts, so that the entry in known.toml hides no
     /// repair that is stuck.
     fn watch_repair(&mut self, message: &Message) {
         let Some(end) = reported_end(message).filter(|end| end.term < message.term()) else { return };

@@ -1,4 +1,4 @@
-//! The findings of docs/findings/raftbare.md in noraft 0.7.1, shown with the crate alone: those that are fixed, and those that are not.
+//! The findings of results/findings/raftbare.md in noraft 0.7.1, shown with the crate alone: those that are fixed, and those that are not.
 
 use noraft::{ClusterConfig, Log, LogEntries, LogEntry, LogIndex, LogPosition, Message, Node, NodeId, Term};
 

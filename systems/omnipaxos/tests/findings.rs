@@ -2,7 +2,7 @@
 //! versions.
 //!
 //! The tests assert what the crate does, not what it should do. A failure after an update of the crate means that a
-//! finding was fixed. docs/findings/omnipaxos.md explains each finding.
+//! finding was fixed. results/findings/omnipaxos.md explains each finding.
 
 mod cluster;
 

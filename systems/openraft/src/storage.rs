@@ -152,7 +152,7 @@ impl RaftLogReader<Types> for Storage {
         let fit = fit.count().max(1);
         entries.truncate(fit);
         self.empty_reads = if entries.is_empty() { self.empty_reads.saturating_add(1) } else { 0 };
-        // Finding 3 in docs/findings/openraft.md.
+        // Finding 3 in results/findings/openraft.md.
         if let Some((before, now)) = self.reads_for.zip(self.reign())
             && (before.0 != now.0 || self.is_removed())
         {
@@ -251,7 +251,7 @@ impl RaftLogStorage<Types> for Storage {
 
     async fn purge(&mut self, upto: LogId) -> Stored<()> {
         self.in_progress().purged = Some(upto);
-        // Finding 1 in docs/findings/openraft.md: the crate drops the log while its state machine still installs the snapshot that
+        // Finding 1 in results/findings/openraft.md: the crate drops the log while its state machine still installs the snapshot that
         // replaces it. A crash between the two would leave neither. No other purge waits.
         while self.awaits_snapshot(upto) {
             if self.bugs.has(Planted::DroppedBeforeInstalled as usize) {

@@ -1,4 +1,4 @@
-//! The findings in openraft 0.9.25, shown with the crate alone, on tokio: docs/findings/openraft.md. One node runs, and the test plays its peers.
+//! The findings in openraft 0.9.25, shown with the crate alone, on tokio: results/findings/openraft.md. One node runs, and the test plays its peers.
 //!
 //! The tests assert what the crate does, not what it should do.
 

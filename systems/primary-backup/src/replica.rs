@@ -10,7 +10,7 @@
 //! which the primary does not crash.
 //!
 //! The planted bug `forget-acknowledged` lets an acknowledgement that arrives late replace a newer one. Every client is served
-//! as before, so only a property in the source notices it (`docs/guides/properties.md`). The planted bug `count-what-was-sent` takes an
+//! as before, so only a property in the source notices it (`docs/guides/assertions.md`). The planted bug `count-what-was-sent` takes an
 //! entry that was sent for one that arrived; an invariant of this system notices it at once (`counted_on.rs`).
 //!
 //! What is replicated is a lock service, with operations of its own (`locks.rs`). With the planted bug `free-for-all`, a client can

@@ -57,7 +57,7 @@ fn check(done: Done) {
 }
 
 impl<const VARIANT: usize> Current<VARIANT> {
-    /// The context of a read, with a number that no other one has here (docs/findings/raft.md, finding 11).
+    /// The context of a read, with a number that no other one has here (results/findings/raft.md, finding 11).
     fn numbered(&mut self, context: &[u8]) -> Vec<u8> {
         self.reads += 1;
         [context, &self.reads.to_le_bytes()].concat()
@@ -331,7 +331,7 @@ impl<const VARIANT: usize> Node for Current<VARIANT> {
 }
 
 impl<const VARIANT: usize> Current<VARIANT> {
-    /// A follower takes the entries to follow the index of their message: docs/findings/raft.md, number 12.
+    /// A follower takes the entries to follow the index of their message: results/findings/raft.md, number 12.
     fn check_appends(&self) {
         for message in self.node.raft.msgs.iter().filter(|it| it.get_msg_type() == eraftpb::MessageType::MsgAppend) {
             check(duties::sends_its_log(&self.node.raft, message));
@@ -341,7 +341,7 @@ impl<const VARIANT: usize> Current<VARIANT> {
         }
     }
 
-    /// A rule of the library about itself, which 0.7.0 breaks without harm to others: docs/findings/raft.md, number 8.
+    /// A rule of the library about itself, which 0.7.0 breaks without harm to others: results/findings/raft.md, number 8.
     fn check_progress(&self) {
         for (node, progress) in self.node.raft.prs().iter().filter(|_| self.node.raft.state == StateRole::Leader) {
             let (next, matched) = (progress.next_idx, progress.matched);

@@ -116,7 +116,7 @@ impl Arrival {
         let is_free = is_later || before.vote == head.from || (before.vote, before.leader) == (0, 0);
         let is_preferred = head.index > before.last.1 || head.priority >= raft.priority;
         if is_free && !is_preferred && head.log_term > before.last.0 {
-            // Finding 9 in docs/findings/raft.md.
+            // Finding 9 in results/findings/raft.md.
             properties::suspect("a node with a priority refuses a candidate whose log ends in a later term");
         }
         let grants = is_free && is_preferred && (head.log_term, head.index) >= before.last;

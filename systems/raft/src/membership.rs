@@ -2,7 +2,7 @@
 //!
 //! New members become learners first, and vote once they have caught up. Two or more changes at once take the joint way,
 //! which the crate leaves by itself; a single one does not. A leader that has removed itself steps down at once: 0.7.0 leaves
-//! it in office, where it refuses all proposals, and panics at the next answer or entry (docs/findings/raft.md).
+//! it in office, where it refuses all proposals, and panics at the next answer or entry (results/findings/raft.md).
 //!
 //! A configuration is in force when it is applied, not when it is in the log.
 

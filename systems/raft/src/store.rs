@@ -142,7 +142,7 @@ impl Storage for Store {
         let nodes = members.voters.iter().chain(&members.learners).chain(&members.voters_outgoing);
         let is_too_old = metadata.index > 0 && nodes.into_iter().all(|node| *node != to);
         if is_too_old && self.sends_outdated {
-            // Finding 6 in docs/findings/raft.md.
+            // Finding 6 in results/findings/raft.md.
             properties::suspect("a node is sent a snapshot from before it joined");
         }
         let outdated = is_too_old && !self.sends_outdated;

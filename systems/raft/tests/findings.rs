@@ -1,4 +1,4 @@
-//! The findings in raft 0.6.0-alpha and 0.7.0, shown with the crate alone: docs/findings/raft.md.
+//! The findings in raft 0.6.0-alpha and 0.7.0, shown with the crate alone: results/findings/raft.md.
 
 /// What the leader of a group of one requests for a proposed entry: the number of entries to write, and whether they
 /// have to be durable before anything follows from them.

@@ -6,7 +6,7 @@ pub const READS_AS_DOCUMENTED: Bug = Bug {
     name: "reads-as-documented",
     breaks: "a new leader answers reads before it has committed an entry of its own term",
     caught_by: &["linearizability"],
-    origin: "docs/findings/raftbare.md",
+    origin: "results/findings/raftbare.md",
     target: "combined",
     scenarios: &["reconfig_add_replicas"],
 };

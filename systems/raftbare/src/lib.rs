@@ -1,7 +1,7 @@
 //! The published crate `raftbare`, a Raft without I/O, as a system under test.
 //!
 //! The crate is used as its documentation says, except for reads: see [`adapter`]. What was found in it is in
-//! docs/findings/raftbare.md.
+//! results/findings/raftbare.md.
 #![forbid(unsafe_code)]
 
 mod adapter;

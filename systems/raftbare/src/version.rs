@@ -15,7 +15,7 @@ pub const BUGS: &[Bug] = &[crate::bugs::READS_AS_DOCUMENTED];
 /// A voter that ignores so many candidates, and hears no leader meanwhile, blocks the elections.
 const IGNORED: u32 = 10;
 
-/// Finding 1 in docs/findings/raftbare.md.
+/// Finding 1 in results/findings/raftbare.md.
 static VOTES_AGAIN: WrongStep = WrongStep {
     diagnosis: "a node votes for a candidate in a term of which it has entries",
     symptoms: &["voted for two candidates in one view", "two primaries in one view"],
@@ -46,7 +46,7 @@ pub fn handle(node: &mut Node, numbers: &mut Numbers, message: Message) {
     let is_call = matches!(message, Message::AppendEntriesCall { .. }) && message.term() == node.current_term();
     let is_learner = !node.config().voters.contains(&node.id()) && !node.config().new_voters.contains(&node.id());
     if is_call && has_voted_for_another && is_learner {
-        // Finding 7 in docs/findings/raftbare.md. A voter would end this with an election.
+        // Finding 7 in results/findings/raftbare.md. A voter would end this with an election.
         properties::suspect("a learner that has voted for the loser ignores the winner");
     }
     match &message {
@@ -56,7 +56,7 @@ pub fn handle(node: &mut Node, numbers: &mut Numbers, message: Message) {
             if is_ignored && *last_position != node.log().last_position() {
                 numbers.ignored += 1;
                 if numbers.ignored >= IGNORED {
-                    // Finding 4 in docs/findings/raftbare.md.
+                    // Finding 4 in results/findings/raftbare.md.
                     properties::suspect(
                         "a voter without a leader keeps ignoring candidates whose log differs from its own",
                     );
@@ -119,7 +119,7 @@ impl Numbers {
     pub fn received(&mut self, message: &Message, number: u64) {
         let is_unused = self.called.is_some_and(|(term, newest)| term == message.term() && number > newest);
         if is_unused && matches!(message, Message::AppendEntriesReply { .. }) {
-            // Finding 3 in docs/findings/raftbare.md.
+            // Finding 3 in results/findings/raftbare.md.
             properties::suspect("a leader gets an answer with a number from before its restart");
         }
     }

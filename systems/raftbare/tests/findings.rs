@@ -1,4 +1,4 @@
-//! The findings in raftbare 0.2.2, shown with the crate alone: docs/findings/raftbare.md.
+//! The findings in raftbare 0.2.2, shown with the crate alone: results/findings/raftbare.md.
 
 use raftbare::{
     Action, ClusterConfig, Log, LogEntries, LogEntry, LogIndex, LogPosition, Message, MessageHeader, MessageSeqNo,

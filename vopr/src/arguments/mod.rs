@@ -119,7 +119,7 @@ pub(crate) struct ScenarioArguments {
     /// Run the scenarios of this numbered group; `vopr scenarios` lists the groups
     #[arg(long, value_name = "N")]
     phase: Option<u8>,
-    /// Run a scenario from a TOML file (repeatable); see docs/reference/scenario-files.md
+    /// Run a scenario from a TOML file (repeatable); see docs/reference/scenarios.md
     #[arg(long = "scenario-file", value_name = "FILE")]
     files: Vec<PathBuf>,
 }

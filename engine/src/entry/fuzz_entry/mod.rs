@@ -241,7 +241,7 @@ impl RunningTarget {
         let Settings { system, is_named, known, .. } = &self.settings;
         if !is_named && system.name == <vsr::Vsr as sim::System>::NAME {
             return "vopr: no system is named, so this tests vopr's reference protocol and not your code; \
-                    docs/guides/other-fuzzers.md says how to name one"
+                    docs/guides/campaigns.md says how to name one"
                 .to_string();
         }
         let known = terminal::count(known.entries().len(), "known cause", "known causes");

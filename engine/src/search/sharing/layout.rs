@@ -1,4 +1,4 @@
-//! The names of the objects in a store. docs/reference/formats.md specifies the layout.
+//! The names of the objects in a store. docs/internals/formats.md specifies the layout.
 //!
 //! A name from a listing is parsed, and is used as a key or a file name only if vopr could have made it.
 

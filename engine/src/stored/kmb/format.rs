@@ -1,4 +1,4 @@
-//! The bytes of a `.kmb` file, which docs/reference/formats.md describes.
+//! The bytes of a `.kmb` file, which docs/internals/formats.md describes.
 //!
 //! Reading one is reading untrusted input: its size is bounded before a byte is read, nothing is allocated on the word of
 //! a length field, and each way to be malformed has its own one-line error.

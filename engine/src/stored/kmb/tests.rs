@@ -94,8 +94,8 @@ fn a_step_changes_no_name_and_has_to_be_printable() {
 
 #[test]
 fn the_page_has_the_version_of_the_format() {
-    let page = include_str!("../../../../docs/reference/formats.md");
-    assert!(page.contains(&format!("| version of the format: {FORMAT_VERSION} |")), "docs/reference/formats.md");
+    let page = include_str!("../../../../docs/internals/formats.md");
+    assert!(page.contains(&format!("| version of the format: {FORMAT_VERSION} |")), "docs/internals/formats.md");
 }
 
 #[test]

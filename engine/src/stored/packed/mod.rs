@@ -1,4 +1,4 @@
-//! The packed corpus: all inputs of a fuzz target in one file. docs/reference/formats.md specifies the format.
+//! The packed corpus: all inputs of a fuzz target in one file. docs/internals/formats.md specifies the format.
 //!
 //! A packed corpus is untrusted input. Its size is limited before it is read, and no allocation depends on an unchecked
 //! length field. Each kind of malformed file has its own one-line error, and no name can leave the folder into which

@@ -104,7 +104,7 @@ fn open_and_take_steps() -> Result {
                 }
             }
             Step::Snapshot => held = Some((store.snapshot(), model.clone())),
-            // Their bugs would end most runs (docs/findings/fjall.md).
+            // Their bugs would end most runs (results/findings/fjall.md).
             Step::Bulk(..) if !has_flag("--bulk") => {}
             Step::Bulk(space, bulk) => {
                 held = None;

@@ -1,4 +1,4 @@
-//! Shows the findings of docs/findings/fjall.md without vopr, with fjall's default options. Each test asserts the wrong
+//! Shows the findings of results/findings/fjall.md without vopr, with fjall's default options. Each test asserts the wrong
 //! result, so it fails once its bug is fixed.
 
 use std::fs::{self, File};

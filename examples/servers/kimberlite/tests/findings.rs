@@ -1,4 +1,4 @@
-//! The findings of docs/findings/kimberlite-server.md, by their numbers and without vopr. Each test fails on the published
+//! The findings of results/findings/kimberlite-server.md, by their numbers and without vopr. Each test fails on the published
 //! crates, and passes with the corrections unless it is in `uncorrected`. Finding 3 needs a power failure, so it has only
 //! its scenario file.
 

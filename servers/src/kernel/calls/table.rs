@@ -75,9 +75,9 @@ calls! { |m, name, it|
     Full: shutdown => it.pass(m, Machine::shutdown);
     Full: getsockname => m.socket_name(it.get()?, it.get()?, false);
     Full: getpeername => m.socket_name(it.get()?, it.get()?, true);
-    Partial("knows the options in [the model](linux.md#the-network)"): setsockopt
+    Partial("knows the options in [the model](../reference/linux.md#the-network)"): setsockopt
         => m.set_option(it.get()?, (it.get()?, it.get()?), it.get()?);
-    Partial("knows the options in [the model](linux.md#the-network)"): getsockopt
+    Partial("knows the options in [the model](../reference/linux.md#the-network)"): getsockopt
         => m.get_option(it.get()?, (it.get()?, it.get()?), it.get()?);
     Full: sendto => it.pass(m, Machine::send_to);
     Full: recvfrom => it.pass(m, Machine::receive_from);
@@ -323,7 +323,7 @@ mod tests {
     }
 
     const HEAD: &str = "# System calls\n\n\
-        This page is generated from `servers/src/kernel/calls/table.rs`. [The model of Linux](linux.md) describes the behaviour.\n\
+        This page is generated from `servers/src/kernel/calls/table.rs`. [The model of Linux](../reference/linux.md) describes the behaviour.\n\
         Any other call of Linux is refused: the run stops, and vopr names the call.\n\n\
         | support | calls |\n| --- | --- |\n";
 
@@ -345,7 +345,7 @@ mod tests {
             };
             writeln!(page, "| {words} | {} |", Vec::from_iter(calls).join(", ")).unwrap();
         }
-        let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/reference/system-calls.md");
+        let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/internals/system-calls.md");
         if std::env::var_os("VOPR_WRITE_DOCS").is_some() {
             std::fs::write(path, &page).unwrap();
         }

@@ -131,7 +131,7 @@ impl ClientTable for Clients {
             SessionStatus::Stale
         } else {
             if self.evicted.get(&(request.client, request.session)).is_some_and(|last| *last >= request.number) {
-                // Finding 26 in docs/findings/kimberlite-vsr-0.9.1.md.
+                // Finding 26 in results/findings/kimberlite-vsr-0.9.1.md.
                 properties::suspect("an executed request of an evicted session counts as new");
             } else if self.unrecorded.contains(&name(request)) {
                 // Finding 10.

@@ -74,7 +74,7 @@ impl Clock {
         hermetic::set_clocks(clocks.monotonic * self.rate, EPOCH + clocks.wall * self.rate);
     }
 
-    /// Names the finding of docs/findings/kimberlite-vsr-0.9.1.md that has led to the agreement, if any.
+    /// Names the finding of results/findings/kimberlite-vsr-0.9.1.md that has led to the agreement, if any.
     fn diagnose_agreement(&mut self, clocks: Clocks, quorum: usize) {
         let sampled = std::mem::take(&mut self.sampled);
         let is_fresh = |it: &&Samples| {

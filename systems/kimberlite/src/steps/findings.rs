@@ -1,4 +1,4 @@
-//! Marks the wrong steps of the findings in docs/findings/kimberlite-vsr-0.9.1.md, so that each needs one entry in `known.toml`.
+//! Marks the wrong steps of the findings in results/findings/kimberlite-vsr-0.9.1.md, so that each needs one entry in `known.toml`.
 //!
 //! A mark gives its diagnosis only to the symptoms of its bug, and only for as long as the step can cause them. A finding
 //! whose only symptom is a rule of its own, or one panic, needs no mark. Lists store the diagnoses, so those never change.

@@ -279,7 +279,7 @@ impl<C: Consensus> Replica<C> {
                     self.ignore_lock(&mut message);
                 }
                 if self.overtakes_own_prevote(&message) {
-                    // Finding 15 in docs/findings/malachite.md.
+                    // Finding 15 in results/findings/malachite.md.
                     suspect("a certificate leaves before the validator's own prevote in it is synced");
                 }
                 let message = self.released(env, message);
@@ -379,7 +379,7 @@ impl<C: Consensus> System for Replica<C> {
 
     fn crash(self) {
         if self.duties.has_passed_a_decision() {
-            // Finding 14 in docs/findings/malachite.md.
+            // Finding 14 in results/findings/malachite.md.
             suspect("a crash loses the certificate of a peer's decision that has ended a round");
         }
     }

@@ -1,4 +1,4 @@
-//! The findings in malachite 0.8.2, shown with the crate alone: docs/findings/malachite.md.
+//! The findings in malachite 0.8.2, shown with the crate alone: results/findings/malachite.md.
 
 mod context;
 

@@ -18,7 +18,7 @@ mod tests {
     use crate::cluster::{Cluster, all, without};
     use crate::earlier::finds;
 
-    /// With the crate alone: docs/findings/omnipaxos.md, finding 1.
+    /// With the crate alone: results/findings/omnipaxos.md, finding 1.
     #[test]
     fn a_leader_leaves_a_gap_in_the_shorter_log_of_a_follower_of_its_last_round() {
         let mut cluster = Cluster::led_by(3);
@@ -40,7 +40,7 @@ mod tests {
         assert!(finds("swizzle_clogging", 100, "two entries for one view and op"));
     }
 
-    /// With the crate alone: docs/findings/omnipaxos.md, finding 4.
+    /// With the crate alone: results/findings/omnipaxos.md, finding 4.
     #[test]
     fn a_first_leader_that_restarts_is_taken_for_the_leader_and_does_not_lead() {
         let mut cluster = Cluster::led_by(3);

@@ -23,7 +23,7 @@ mod tests {
     use crate::earlier::finds;
     use crate::storage::{Op, Store};
 
-    /// With the crate alone: docs/findings/omnipaxos.md, finding 2.
+    /// With the crate alone: results/findings/omnipaxos.md, finding 2.
     #[test]
     fn a_follower_that_crashes_in_an_acceptsync_comes_back_with_its_round_and_without_its_log() {
         let mut cluster = Cluster::led_by(2);
@@ -60,7 +60,7 @@ mod tests {
         assert_eq!((cluster.log(2), cluster.log(3)), (b"abcd".to_vec(), b"ad".to_vec()));
     }
 
-    /// With the crate alone: docs/findings/omnipaxos.md, finding 3.
+    /// With the crate alone: results/findings/omnipaxos.md, finding 3.
     #[test]
     fn a_new_leader_puts_what_it_lacks_behind_what_it_should_replace() {
         let mut cluster = Cluster::led_by(1);

@@ -1,6 +1,6 @@
 //! `vopr` with `openraft` 0.10 in addition to its other systems.
 //!
-//! It has none of the faults that docs/findings/openraft.md lists, and so no kept failure files.
+//! It has none of the faults that results/findings/openraft.md lists, and so no kept failure files.
 
 use openraft_system::OpenRaft;
 use vopr::SystemEntry;

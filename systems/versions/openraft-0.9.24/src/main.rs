@@ -1,6 +1,6 @@
 //! `vopr` with `openraft` 0.9.24 in addition to its other systems: the adapter of `../../src`, built with this version.
 //!
-//! The known bugs of this version, all fixed in 0.9.25 (docs/findings/openraft.md): a leader may commit what no quorum has,
+//! The known bugs of this version, all fixed in 0.9.25 (results/findings/openraft.md): a leader may commit what no quorum has,
 //! and may never send a snapshot to a replica that needs one. A replica may go by members that nobody agreed on, and
 //! panics when entries that it still sends were replaced.
 

@@ -20,7 +20,7 @@ mod tests {
 
     use super::OpenRaft;
 
-    /// Finding 11 of docs/findings/openraft.md. `systems/tests` has the same runs without the feature, which pass.
+    /// Finding 11 of results/findings/openraft.md. `systems/tests` has the same runs without the feature, which pass.
     #[test]
     fn two_candidates_split_the_vote_for_good() {
         let scenario = Scenario::from_toml(include_str!("../../../tests/libraries/leader-gone.toml"));

@@ -46,7 +46,7 @@ pub(crate) struct Arguments {
     /// Search only this scenario of the target
     #[arg(long, value_name = "NAME")]
     scenario: Option<String>,
-    /// Search a scenario from a TOML file; see docs/reference/scenario-files.md
+    /// Search a scenario from a TOML file; see docs/reference/scenarios.md
     #[arg(long, value_name = "FILE", conflicts_with_all = ["target", "scenario"])]
     scenario_file: Option<PathBuf>,
     /// Stop after this time, such as 60s, 5m or 8h [default: search until Ctrl-C]
