@@ -114,6 +114,8 @@ pub(super) struct Run {
     pub has_upgrade_failed: bool,
     /// Whether the history that the test has recorded proves nothing, so that its pass is no check.
     pub has_undecided_history: bool,
+    /// Whether the test has ordered a fault.
+    pub has_script: bool,
     /// Whether the run has paused for a debugger before the start of the test or the driver.
     pub has_paused_early: bool,
     /// Whether the steps have made an SDK repeat a random choice.

@@ -76,7 +76,7 @@ impl Servers {
         if !(is_last || is_hopeless && !moment.phase.is_failover()) {
             self.set_final_state(FinalState::Due);
             return self.retry(env, Chore::Check, moment.since, second);
-        } else if self.site.is_trial {
+        } else if self.site.is_trial && !self.site.run().has_script {
             return env.cut_off(self.failure("without any fault, the command `final`", ended));
         }
         let subjects = [

@@ -7,12 +7,9 @@ use serde::Deserialize;
 use serde_json::Value;
 use sim::history::Verdict;
 use sim::history::import::{Entry, Kind};
-use sim::{Invariant, workloads};
+use sim::workloads;
 
 use super::file::RecordedHistory;
-use super::invariants::TestPasses;
-use super::node::Ended;
-use super::replica::{Servers, World};
 use crate::kernel::Id;
 
 const PREFIX: &str = "vopr history ";
@@ -63,31 +60,14 @@ impl Recorded {
         Ok(words)
     }
 
-    fn verdict(&self, RecordedHistory { workload, consistency }: &RecordedHistory) -> Result<Verdict, String> {
+    pub(super) fn verdict(
+        &self,
+        RecordedHistory { workload, consistency }: &RecordedHistory,
+    ) -> Result<Verdict, String> {
         let mut import = workloads::named(workload, consistency.as_deref())?.import();
         for (number, entry) in (1..).zip(&self.entries) {
             import.add(entry.clone()).map_err(|why| format!("entry {number} of the test's history: {why}"))?;
         }
         Ok(import.conclude().0)
-    }
-}
-
-impl Servers {
-    /// `is_last`: no later command can add to the history.
-    pub(super) fn check_recorded(&self, env: &mut World<'_>, ended: &Ended, is_last: bool) {
-        let Some(history) = &self.site.cluster.keys.history else { return };
-        let verdict = self.site.shared.services.borrow().recorded.verdict(history);
-        self.site.run().has_undecided_history = matches!(verdict, Ok(Verdict::Undecided(_)));
-        match verdict {
-            Ok(Verdict::Invalid(witness)) => {
-                let seen = [witness.seen].into_iter().chain(witness.reasons).collect::<Vec<_>>().join("; ");
-                env.violate((TestPasses::NAME, witness.rule), witness.expected, seen);
-            }
-            Ok(Verdict::Undecided(why)) if is_last && ended.has_succeeded() => {
-                self.remark(&format!("the test's history decides nothing: {why}"));
-            }
-            Ok(_) => {}
-            Err(why) => env.cut_off(why),
-        }
     }
 }

@@ -489,6 +489,7 @@ impl Servers {
             Event::Signal(signals::Signal::StopFaults(span)) => self.stop_faults(env, span),
             Event::Signal(signals::Signal::Scripted) => {
                 // The system cannot recover from a fault that the test has only just ordered or ended.
+                self.site.run().has_script = true;
                 renew_deadline(env);
                 env.wake_all();
             }

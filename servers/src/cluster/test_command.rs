@@ -3,6 +3,7 @@
 
 use scenarios::remarks::RAN_AGAIN;
 use sim::base::time::SECOND;
+use sim::history::Verdict;
 use sim::recovery::phase::RunPhase;
 use sim::recovery::service::{Moment, Service, Shortfall};
 use sim::world::deployment::Deployment;
@@ -12,7 +13,6 @@ use sim::{Invariant, Time};
 
 use super::dry_run;
 use super::ending::rule_of;
-use super::file::DryRun;
 use super::file::Work;
 use super::invariants::{TestPasses, report_test_pass};
 use super::node::{Ended, Exit, Purpose};
@@ -107,13 +107,33 @@ impl Servers {
         self.end_cued_faults(env);
     }
 
+    /// `is_last`: no later command can add to the history.
+    pub(super) fn check_recorded(&self, env: &mut World<'_>, ended: &Ended, is_last: bool) {
+        let Some(history) = &self.site.cluster.keys.history else { return };
+        let verdict = self.site.shared.services.borrow().recorded.verdict(history);
+        self.site.run().has_undecided_history = matches!(verdict, Ok(Verdict::Undecided(_)));
+        match verdict {
+            Ok(Verdict::Invalid(witness)) => {
+                let seen = [witness.seen].into_iter().chain(witness.reasons).collect::<Vec<_>>().join("; ");
+                env.violate((TestPasses::NAME, witness.rule), witness.expected, seen);
+            }
+            Ok(Verdict::Undecided(why)) if is_last && ended.has_succeeded() => {
+                self.remark(&format!("the test's history decides nothing: {why}"));
+            }
+            Ok(_) => {}
+            Err(why) => env.cut_off(why),
+        }
+    }
+
     /// A test that times its own faults has done so.
     pub(super) fn end_cued_faults(&self, env: &mut World<'_>) {
-        let has_cues =
-            || self.site.run().has_phases && dry_run::of(self.site.cluster, true).is_ok_and(|it| it.has_cues);
-        if moment(env).phase == RunPhase::Faults && self.site.cluster.keys.is_test && has_cues() {
+        if moment(env).phase == RunPhase::Faults && self.site.cluster.keys.is_test && self.has_cues() {
             end_faults(env);
         }
+    }
+
+    fn has_cues(&self) -> bool {
+        self.site.run().has_phases && dry_run::of(self.site.cluster, true).is_ok_and(|it| it.has_cues)
     }
 
     /// The state of a test whose last attempt has broken this rule.
@@ -169,15 +189,11 @@ impl Servers {
 
     /// Whether faults have met the traffic so far, as the end of a sentence.
     pub(super) fn exposure(&self, env: &World<'_>) -> &'static str {
-        let has_own = |kind: fn(&DryRun) -> bool| {
-            self.site.run().has_phases && dry_run::of(self.site.cluster, true).is_ok_and(|it| kind(&it))
-        };
         match faults_so_far(env) {
             // A test knows best when its own faults matter.
-            _ if has_own(|it| it.has_script) => " under faults",
+            _ if self.site.run().has_script => " under faults",
             0 => " before any fault",
-            _ if has_own(|it| it.has_cues) => " under faults",
-            _ if self.site.run().traffic.has_met_fault => " under faults",
+            _ if self.has_cues() || self.site.run().traffic.has_met_fault => " under faults",
             _ => ", but no fault met its traffic",
         }
     }
@@ -197,7 +213,7 @@ impl Servers {
         // A shell exits with these codes if it cannot start a program.
         let cannot_start = matches!(ended.how, Exit::Own(Ending::Exited(126 | 127)))
             || self.site.cluster.path_hint(ended.command).is_some() && ended.failed_assertion().is_none();
-        if self.site.is_trial && (cannot_start || excuse.is_some()) {
+        if self.site.is_trial && (cannot_start || excuse.is_some() && !self.site.run().has_script) {
             env.cut_off(self.failure("without any fault, the test", ended));
         } else if let Some(error) = excuse {
             let subject = if ended.failures(now)[0].is_of_fixture { "a fixture" } else { "the test" };

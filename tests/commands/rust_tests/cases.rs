@@ -348,6 +348,15 @@ fn counts_on_its_fault() {
 }
 
 #[test]
+fn scripted_and_checked_finally() {
+    let cluster = store(false).only_own_faults().recovery(2 * SECOND);
+    cluster.finally(|_| assert!(add("store", 2).contains(&9), "the number is lost")).run(|client| {
+        add("store", 1);
+        client.restart("store");
+    });
+}
+
+#[test]
 fn scripted_at_no_host() {
     store(true).run(|client| {
         add("store", 1);

@@ -245,6 +245,7 @@ fn a_recorded_history_is_checked() {
 fn scripted_faults_last_until_the_test_ends_them_and_get_others_on_top() {
     let summary = says(&mut case("scripted_faults"), true, &["injected faults"]);
     assert!(!summary.contains("with 0 injected"), "{summary}");
+    says(&mut case("scripted_and_checked_finally"), false, &["the test restarts store", "It is saved"]);
     says(&mut case("scripted_at_no_host"), false, &["has not tested", "there is no host `stor`"]);
 }
 
