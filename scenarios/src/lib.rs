@@ -425,7 +425,10 @@ impl Scenario {
         if plan.bare {
             actions.retain(is_cued);
         }
-        let applies = |action: &&Action| self.own.has_rounds || action.when != When::InOrder;
+        let has_cues = self.file.is_some() && actions.iter().any(is_cued);
+        let applies = |action: &&Action| {
+            (self.own.has_rounds || action.when != When::InOrder) && !(has_cues && action.what == ActionKind::Heal)
+        };
         for action in plan.actions.iter().filter(applies).filter(|action| settings::draws_of(action).is_none()) {
             let Some(what) = self.allow(action) else { continue };
             match action.when.every() {

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use scenarios::is_cued;
 use scenarios::remarks::CRASH_IN;
 use sim::observers::outcomes::ActionOutcome;
 use sim::{Action, ActionKind, Case};
@@ -39,15 +40,16 @@ pub(crate) fn kinds_in(system: &SystemEntry, case: &Case) -> Needs {
 /// The case of the engine's last run, without the faults that never came.
 pub(crate) fn as_run(case: &Case, engine: &Engine) -> Case {
     let fates = case.actions.iter().zip(engine.outcomes().actions());
-    let done =
-        fates.filter(|(it, fate)| Needs::of(&it.what) == Needs::NONE || matches!(fate, ActionOutcome::Done { .. }));
+    let done = fates.filter(|(it, fate)| {
+        Needs::of(&it.what) == Needs::NONE || is_cued(it) || matches!(fate, ActionOutcome::Done { .. })
+    });
     Case { actions: done.map(|(action, _)| *action).collect(), ..case.clone() }
 }
 
 /// The case without the faults of other kinds.
 pub(crate) fn reduced(case: &Case, kinds: Needs) -> Case {
     let mut case = case.clone();
-    case.actions.retain(|action| kinds.keeps(&action.what));
+    case.actions.retain(|action| kinds.keeps(&action.what) || is_cued(action));
     if !kinds.has(Needs::NETWORK) {
         (case.config.network.loss, case.config.network.duplication) = (0, 0);
         case.tests_failover = false;
@@ -58,6 +60,7 @@ pub(crate) fn reduced(case: &Case, kinds: Needs) -> Case {
 /// The same with kills for the faults of the kinds `replaced`, which may matter only as a reason for a restart.
 pub(crate) fn with_kills(case: &Case, kinds: Needs, replaced: &[Needs]) -> Case {
     let as_kill = |action: &Action| match (Needs::of(&action.what), action.what.target()) {
+        _ if is_cued(action) => *action,
         (kind, Some(target)) if replaced.contains(&kind) && !kinds.has(kind) => {
             Action { what: ActionKind::Restart { target }, ..*action }
         }

@@ -81,7 +81,7 @@ impl Servers {
     }
 
     /// Whether this is the driver's machine or, without one, that of the last node.
-    fn is_last(&self) -> bool {
+    pub(super) fn is_last(&self) -> bool {
         self.id.0 + u8::from(!self.site.cluster.keys.has_driver()) == self.node.place.nodes
     }
 

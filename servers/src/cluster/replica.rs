@@ -260,7 +260,8 @@ impl System for Servers {
     fn visit(&mut self, visit: Visit) {
         if visit == Visit::Pause {
             inspection::show_processes(&self.site.inspection, &self.node, false);
-            self.site.run().has_paused_early |= self.id.0 == self.node.place.nodes && self.node.commands().is_empty();
+            // The machine of the test comes last, if it has booted.
+            self.site.run().has_paused_early = !self.is_last() || self.node.commands().is_empty();
         } else if visit == Visit::Stall {
             self.note_waits();
         } else {

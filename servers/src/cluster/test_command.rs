@@ -111,14 +111,13 @@ impl Servers {
     pub(super) fn check_recorded(&self, env: &mut World<'_>, ended: &Ended, is_last: bool) {
         let Some(history) = &self.site.cluster.keys.history else { return };
         let verdict = self.site.shared.services.borrow().recorded.verdict(history);
-        self.site.run().has_undecided_history = matches!(verdict, Ok(Verdict::Undecided(_)));
         match verdict {
             Ok(Verdict::Invalid(witness)) => {
                 let seen = [witness.seen].into_iter().chain(witness.reasons).collect::<Vec<_>>().join("; ");
                 env.violate((TestPasses::NAME, witness.rule), witness.expected, seen);
             }
             Ok(Verdict::Undecided(why)) if is_last && ended.has_succeeded() => {
-                self.remark(&format!("the test's history decides nothing: {why}"));
+                env.leave_unchecked(format!("the test's history decides nothing: {why}"));
             }
             Ok(_) => {}
             Err(why) => env.cut_off(why),

@@ -126,6 +126,11 @@ impl<S: System> Env<'_, S> {
         self.core.trace.cut_off.get_or_insert(CutOff::new(CutOffKind::NotSimulated, why));
     }
 
+    /// Ends the run after this event, since its history proves nothing. Other runs may do better.
+    pub fn leave_unchecked(&mut self, why: String) {
+        self.core.trace.cut_off.get_or_insert(CutOff::new(CutOffKind::Unchecked, why));
+    }
+
     /// Ends the run after this event, since a process never waits. That was reported as a violation, which may be ignored.
     pub fn run_away(&mut self) {
         self.core.trace.cut_off.get_or_insert(CutOff::new(CutOffKind::IgnoredRunaway, ""));

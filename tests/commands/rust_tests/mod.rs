@@ -237,7 +237,11 @@ fn state_that_machines_seem_to_share_is_refused() {
 #[test]
 fn a_recorded_history_is_checked() {
     says(&mut case("history_with_syncs"), true, &[]);
-    says(&mut case("empty_history"), false, &["has not passed", "history decides nothing"]);
+    says(
+        &mut case("empty_history"),
+        false,
+        &["has not passed", "history decides nothing: the history has no operation"],
+    );
     says(&mut case("history_without_syncs"), false, &["invokes `add ", "the test restarts store", "It is saved"]);
 }
 
@@ -260,6 +264,8 @@ fn minimizing_keeps_a_fault_that_the_test_counts_on() {
     says(&mut case("counts_on_its_fault"), false, &["the pause has no effect"]);
     fs::write(store().join("AIMED"), "").unwrap();
     says(case("counts_on_its_fault").env("VOPR_ITERATIONS", "3"), true, &["no longer fails"]);
+    let mut campaign = case("counts_on_its_fault");
+    says(campaign.env("VOPR_TIME", "10m").env("VOPR_ITERATIONS", "40").env("VOPR_SEED", "1"), true, &[]);
 }
 
 #[test]

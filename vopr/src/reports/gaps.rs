@@ -32,7 +32,7 @@ pub(crate) fn of(totals: &Totals, properties: &Counts, is_green: bool) -> Vec<St
     ];
     let words = |(runs, why): &(u64, &str)| format!("{runs} of {} {why}", count(all as usize, "run", "runs"));
     let mut gaps: Vec<_> = gaps.iter().filter(|(runs, _)| *runs > all / 2).map(words).collect();
-    if gaps.is_empty() && rows.passed > 0 && totals.faults == 0 {
+    if gaps.is_empty() && rows.passed > 0 && totals.faults == 0 && remarked(&["the test passed under faults"]) == 0 {
         gaps.push("no passing run had a fault; name a scenario with faults".into());
     }
     gaps

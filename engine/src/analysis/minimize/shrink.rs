@@ -48,8 +48,8 @@ impl<T: Test> Shrink<T> {
     /// Keeps the first candidate that still fails. Returns whether there is one.
     pub(crate) fn keep(&mut self, mut candidates: Vec<Case>) -> bool {
         let cued = |case: &Case| case.actions.iter().copied().filter(scenarios::is_cued).collect::<Vec<_>>();
-        let wanted = cued(&self.best);
-        candidates.retain(|case| wanted.is_empty() || cued(case) == wanted);
+        let (wanted, heal_at) = (cued(&self.best), self.best.config.heal_at);
+        candidates.retain(|case| wanted.is_empty() || cued(case) == wanted && case.config.heal_at == heal_at);
         let found = self.test.first_failing(&candidates);
         if let Some(found) = found {
             self.best = candidates.into_iter().nth(found).unwrap_or_else(|| self.best.clone());

@@ -128,7 +128,9 @@ impl Demands<'_> {
         let is_needed =
             |needs: Needs| self.is_minimized || needs.keeps(&action.what) && Needs::of(&action.what) != Needs::NONE;
         let is_kill = |needs: Needs| needs == Needs::RESTART && Needs::of(&action.what).completed().has(needs);
-        is_fault(action) && !self.ruled_out.contains(&place) && self.needs.is_none_or(|it| is_needed(it) || is_kill(it))
+        // A test may inject its fault less often than it could.
+        let is_optional = self.ruled_out.contains(&place) || scenarios::is_cued(action);
+        is_fault(action) && !is_optional && self.needs.is_none_or(|it| is_needed(it) || is_kill(it))
     }
 
     /// The positions of the faults that have waited in vain for a site of servers in the engine's last run. A campaign saves

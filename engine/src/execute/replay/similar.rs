@@ -22,7 +22,7 @@ pub(super) fn case(own: &Case, number: u64) -> Case {
     };
     let reach: Time = MILLISECOND << (number % 8);
     let heal_at = case.config.heal_at;
-    for (place, action) in (1..).zip(&mut case.actions) {
+    for (place, action) in (1..).zip(&mut case.actions).filter(|(_, action)| !scenarios::is_cued(action)) {
         match &mut action.when {
             // All times move together, so that the faults keep their order and their overlaps.
             When::At(at) if *at < heal_at => *at = moved(*at, reach, 0).min(heal_at - 1),
