@@ -91,6 +91,19 @@ fn the_search_in_the_guide_finds_what_is_printed_there() {
     assert!(output.contains(finding), "{output}");
 }
 
+#[test]
+#[cfg(all(feature = "kimberlite", target_os = "linux"))]
+fn the_first_command_of_the_readme_prints_what_is_shown_there() {
+    let (readme, here) = (page("README.md"), directory());
+    let arguments = readme.lines().find_map(|line| line.strip_prefix("cargo run --release -p vopr -- "));
+    let shown = readme.split("```text\n").nth(1).and_then(|rest| rest.split("```").next()).expect("its output");
+    let printed = stdout(vopr(here.path(), arguments.expect("a command")).env_remove("VOPR_NO_SEEDS"), 1);
+    // The program's path, the file's name and the time for minimizing differ between machines.
+    for start in shown.lines().filter(|line| *line != "...").filter_map(|line| line.split("vopr ").next()) {
+        assert!(printed.contains(start), "no `{start}` in:\n{printed}");
+    }
+}
+
 /// The failure that the guide on reading failures shows.
 #[cfg(all(feature = "kimberlite", target_os = "linux"))]
 const SHOWN: &str = "results/findings/kimberlite-vsr-0.9.1/view-without-committed-entry.kmb";

@@ -335,7 +335,9 @@ impl Node {
         let orders = self.orders();
         let before = std::mem::replace(&mut self.followed, orders);
         if before != orders {
-            std::mem::take(&mut self.held).into_iter().for_each(|(source, message)| self.receive(source, message));
+            for (source, message) in std::mem::take(&mut self.held) {
+                self.receive(source, message);
+            }
         }
         before.is_down && !orders.is_down
     }

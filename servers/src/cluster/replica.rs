@@ -440,12 +440,11 @@ impl Servers {
                 .extend(events.extract_if(.., |it| matches!(it, Event::ServerEnded(..) | Event::CommandEnded(..))));
         }
         let mut decode = |port, bytes: &[u8]| self.site.decoder.borrow_mut().decode(self.site.cluster, port, bytes);
-        let mut labels = self
-            .site
-            .is_recorded
-            .get()
-            .then(|| wire::labels((&self.node.machine, &mut decode), &events))
-            .unwrap_or_default();
+        let mut labels = if self.site.is_recorded.get() {
+            wire::labels((&self.node.machine, &mut decode), &events)
+        } else {
+            BTreeMap::new()
+        };
         for (place, event) in events.into_iter().enumerate() {
             if let Some(label) = labels.remove(&place) {
                 label_packet(env, label);

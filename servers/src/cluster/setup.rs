@@ -41,6 +41,7 @@ const REPORT_MAX: Time = 600 * SECOND;
 
 /// What the processes have done so far, and when.
 #[derive(Debug, Default)]
+#[allow(clippy::struct_excessive_bools)] // Each is seen on its own.
 pub(super) struct Seen {
     pub has_sdk: bool,
     pub has_cues: bool,

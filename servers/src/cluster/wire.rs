@@ -91,7 +91,7 @@ fn of_packet(
     };
     let port = if is_reply { source } else { target }.port();
     let mut payload = |bytes: &[u8]| decode((port, is_reply), bytes).map_or_else(|| payload(bytes), |it| quoted(&it));
-    let (part, words) = match body {
+    let (range, words) = match body {
         Body::Datagram(bytes, _) => (None, payload(&machine.masked(bytes))),
         Body::Unreachable(..) => (None, "port closed".into()),
         Body::Segment(end, Segment::Open) => (Some((format!("{end:?}open"), 0..1)), "connect".into()),
@@ -108,7 +108,7 @@ fn of_packet(
         Body::Segment(..) => return None,
     };
     let connection = if let Body::Segment((connection, _), _) = body { Some(*connection) } else { None };
-    Some(PacketLabel { part, connection, channel: format!("port {port}"), words })
+    Some(PacketLabel { part: range, connection, channel: format!("port {port}"), words })
 }
 
 /// The text of a payload between backticks, with escapes for other bytes. If most are no text, its size and its first bytes.

@@ -19,6 +19,7 @@ use engine::base::{exit, format, printed, system_file};
 use engine::execute::result::RunResult;
 use engine::stored::description;
 use engine::stored::description::actions_on;
+use engine::stored::kmb::cluster_id::RustTest;
 use engine::stored::kmb::{Failure, Origin};
 use engine::systems::{Engine, SystemEntry};
 
@@ -120,11 +121,11 @@ fn human(kmb: &Failure, clock: Clock, engine: Option<&Engine>, (is_vacuous, has_
         let _ = writeln!(text, "{name:<10} {value}");
     };
     line("name", kmb.name());
-    let test = kmb.cluster.as_ref().and_then(|it| it.id.test.as_ref());
-    if let Some(test) = test {
+    let rust_test = kmb.cluster.as_ref().and_then(|it| it.id.test.as_ref());
+    if let Some(RustTest { program, name, hosts, .. }) = rust_test {
         let host = |(name, count): (&String, &u8)| if *count == 1 { name.clone() } else { format!("{name} ({count})") };
-        line("test", format::printable(&format!("{} in {}", test.name, test.program)));
-        line("hosts", format::printable(&test.hosts.iter().map(host).collect::<Vec<_>>().join(", ")));
+        line("test", format::printable(&format!("{name} in {program}")));
+        line("hosts", format::printable(&hosts.iter().map(host).collect::<Vec<_>>().join(", ")));
     }
     line("scenario", case.scenario.clone());
     line("system", engine::systems::names::system_title(&case.system, &kmb.system_version));
@@ -152,7 +153,7 @@ fn human(kmb: &Failure, clock: Clock, engine: Option<&Engine>, (is_vacuous, has_
     let liars = if case.system == system_file::SYSTEM { String::new() } else { format!(", liars: {liars}") };
     let cluster = format!("{replicas}{members}{}{liars}", description::quorums(case));
     line("cluster", wording.text(&cluster));
-    if test.is_none() {
+    if rust_test.is_none() {
         line("workload", format::workload(&case.config.workload));
     }
     line("seed", case.seed.to_string());

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
-use std::sync::atomic::Ordering;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use clap::Args;
@@ -174,14 +174,8 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
                 break;
             }
         };
-        // One failure of each cause is enough.
-        for failure in report.failures.iter_mut().filter(|_| !arguments.no_minimize && !stop.load(Ordering::Relaxed)) {
-            if let Some(file) = &failure.file
-                && minimized.insert(failure.cause())
-            {
-                failure.minimized =
-                    minimize::beside(file, arguments.jobs, minimize::time_for_one(cost.0, cost.1), &stop);
-            }
+        if !arguments.no_minimize {
+            minimize_new(&mut report, &mut minimized, (arguments.jobs, minimize::time_for_one(cost.0, cost.1)), &stop);
         }
         let is_last = arguments.stop_on_first && report.check == Check::Violated;
         scenarios.push(report);
@@ -218,6 +212,22 @@ pub(crate) fn run(common: &Common, arguments: Arguments) -> Result<u8, Error> {
         tolerance.known.note_misspelling(cause);
     }
     arguments.reports.conclude(common, &results, failed)
+}
+
+/// Minimizes one failure of each cause that is not `done` yet.
+fn minimize_new(
+    report: &mut ScenarioReport,
+    done: &mut BTreeSet<Cause>,
+    (jobs, time): (usize, Duration),
+    stop: &AtomicBool,
+) {
+    for failure in report.failures.iter_mut().filter(|_| !stop.load(Ordering::Relaxed)) {
+        if let Some(file) = &failure.file
+            && done.insert(failure.cause())
+        {
+            failure.minimized = minimize::beside(file, jobs, time, stop);
+        }
+    }
 }
 
 /// The results as one row among those of other suites.
