@@ -24,7 +24,7 @@ inputs:
     description: A folder with the `.kmb` files of failures that were fixed. They are replayed after the campaign.
     default: ""
   known:
-    description: A file of known causes. A run ends at one, and is no failure. Without it, that of vopr.toml counts.
+    description: A file of known bugs. A run ends at one, and is no failure. Without it, that of vopr.toml counts.
     default: ""
   directory:
     description: The data directory, with the corpus and the findings. It is kept for the next campaign.

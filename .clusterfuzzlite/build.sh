@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds the fuzz targets as ClusterFuzzLite and OSS-Fuzz want them in $OUT: for each an executable, its seeds and its
-# options. `kimberlite_NAME` is the target NAME with Kimberlite and its known causes compiled in. VOPR_FUZZ_TARGETS names some
+# options. `kimberlite_NAME` is the target NAME with Kimberlite and its known bugs compiled in. VOPR_FUZZ_TARGETS names some
 # of them only. So does CFL_EXTRA_TARGETS, which a workflow can pass into the builder.
 set -eu
 cd "$SRC/vopr"

@@ -34,7 +34,7 @@ jobs:
       matrix:
         runner: [1, 2, 3, 4, 5, 6, 7, 8]
     steps:
-      # For vopr.toml and the known causes.
+      # For vopr.toml and the known bugs.
       - uses: actions/checkout@v6
       - uses: actions/download-artifact@v7
         with:

@@ -5,7 +5,7 @@
 //! - [`migrate`]: what the files of earlier releases mean today.
 //! - [`cases`]: seeds, limits, violations and their causes.
 //! - [`systems`]: the systems under test behind one type.
-//! - [`stored`]: `.kmb` files, packed corpora, known causes.
+//! - [`stored`]: `.kmb` files, packed corpora, known bugs.
 //! - [`campaigns`]: findings, the log of a campaign, data directories.
 //! - [`execute`]: the one way from a case to its verdict.
 //! - [`process`]: runs in a process that may die.

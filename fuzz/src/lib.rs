@@ -2,7 +2,7 @@
 
 use engine::entry::fuzz_entry::Setup;
 
-/// With the feature `kimberlite`, that system and its known causes.
+/// With the feature `kimberlite`, that system and its known bugs.
 #[cfg(feature = "kimberlite")]
 pub fn setup() -> Setup {
     Setup::built_in("kimberlite")

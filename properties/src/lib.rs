@@ -175,7 +175,7 @@ pub use print::{is_simulated, report};
 pub use simulation::{is_simulated, report};
 
 /// Says that the program has just taken the wrong step of a known bug. That is no failure, and the run goes on unchanged. If the run
-/// breaks an invariant later, its cause has this text as its diagnosis, so one entry in a list of known causes covers all of the bug's
+/// breaks an invariant later, its cause has this text as its diagnosis, so one entry in a list of known bugs covers all of the bug's
 /// symptoms. Outside of a simulation it does nothing.
 #[inline]
 #[cfg_attr(not(feature = "simulation"), allow(unused_variables))]

@@ -126,7 +126,7 @@ impl<'a> Search<'a> {
         let lines = printed.lines().filter(|line| !line.starts_with("Next, to "));
         // A Rust test has assertions, and need not state properties.
         let lines = lines.filter(|line| !line.ends_with("saw no data: property (no process reached one)"));
-        let lines = lines.filter(|line| !line.contains(reports::USED) && !line.starts_with("properties of the system"));
+        let lines = lines.filter(|line| !line.contains(reports::USED) && !line.starts_with("assertions of the system"));
         let scenario = self.scenario.as_deref().unwrap_or_default();
         lines.filter_map(|line| fault::reworded(line, scenario)).collect::<Vec<_>>().join("\n")
     }

@@ -86,7 +86,7 @@ scenario_types! {
     GrayFailures
     /// Many tenants, and all ordinary faults.
     MultiTenantIsolation
-    /// Ten times as much virtual time.
+    /// Ten times as much simulated time.
     TimeCompression
     /// All kinds of faults at once.
     Combined

@@ -32,7 +32,7 @@ pub struct FuzzTarget {
 pub const TARGETS: &[FuzzTarget] = &[
     FuzzTarget {
         name: "byzantine_dvc",
-        description: "A liar's DoViewChange makes a new view lose, forge or skip entries.",
+        description: "A Byzantine replica's DoViewChange makes a new view lose, forge or skip entries.",
         scenarios: &[
             ByzantineInflatedCommit,
             ByzantineDvcTailLengthMismatch,
@@ -43,19 +43,19 @@ pub const TARGETS: &[FuzzTarget] = &[
     },
     FuzzTarget {
         name: "byzantine_start_view",
-        description: "A lying primary's StartView makes backups install a log that does not follow from the votes.",
+        description: "A Byzantine primary's StartView makes backups install a log that does not follow from the votes.",
         scenarios: &[ByzantineViewChangeMerge, ByzantineCommitDesync, ByzantineLeaderRace, ByzantineOversizedStartView],
         frozen: 4,
     },
     FuzzTarget {
         name: "byzantine_prepare",
-        description: "A lying primary's Prepare adds invalid entries or commands to the backups' logs.",
+        description: "A Byzantine primary's Prepare adds invalid entries or commands to the backups' logs.",
         scenarios: &[ByzantineInvalidMetadata, ByzantineInvalidKernelCommand],
         frozen: 2,
     },
     FuzzTarget {
         name: "byzantine_repair",
-        description: "A liar's repair requests and answers crash other replicas, overload them or corrupt their logs.",
+        description: "A Byzantine replica's repair requests and answers crash other replicas, overload them or corrupt their logs.",
         scenarios: &[ByzantineInvalidRepairRange],
         frozen: 1,
     },

@@ -113,11 +113,11 @@ impl Scenario {
             ),
             (
                 has(Fault::Falsification) && S::DERIVED_LIES.is_none(),
-                "its lies are derived, and the system has no `DERIVED_LIES`",
+                "its Byzantine mutations are derived, and the system has no `DERIVED_LIES`",
             ),
             (
                 tests_hardening && !self.is_named,
-                "one of its replicas lies, and the system trusts its peers; name it, or its phase, to test hardening",
+                "one of its replicas is Byzantine, and the system trusts its peers; name it, or its group, to test hardening",
             ),
         ];
         reasons.into_iter().find_map(|(applies, why)| applies.then_some(why))

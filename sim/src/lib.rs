@@ -1,4 +1,4 @@
-//! The simulator: a whole replicated cluster (replicas, network, disks, clocks, clients) in one process on virtual time.
+//! The simulator: a whole replicated cluster (replicas, network, disks, clocks, clients) in one process on simulated time.
 //! It is internal; depend on the crate `vopr`.
 //!
 //! It knows no protocol. A system under test implements [`System`]; a [`Case`] says everything that a run depends on, and

@@ -288,7 +288,7 @@ fn a_failure_of_a_raft_is_explained_and_drawn_in_its_own_words() {
     let outcome = engine.run(&kmb.case, RunOptions::RECORDED);
     let Verdict::Violated(violation) = &outcome.verdict else { panic!("{outcome:?}") };
     let steps = explain::explain(&kmb.case, engine.recorded(), &engine.outcomes().begun(), violation).steps;
-    let show = timeline::text::Show { messages: true, faults: true };
+    let show = timeline::text::Show { messages: true };
     let drawn = timeline::text::render(&timeline::build::timeline(&kmb, &engine, &outcome), 120, show);
     let text = steps.into_iter().fold(drawn, |text, step| text + " " + &step.text);
     let words: Vec<&str> = text.split(|symbol: char| !symbol.is_alphanumeric() && symbol != '_').collect();

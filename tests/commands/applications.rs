@@ -53,7 +53,7 @@ fn roles_name_the_machines_and_harmless_losses_are_left_out() {
     let file = failure(here);
     says(here, &format!("repro {file} --verbose"), 1, &["worker      | vopr: the power failure"]);
     let steps =
-        ["database, worker, driver", "worker logs `ERROR: <b>replica 0</b> is back`", "worker breaks the property"];
+        ["database, worker, driver", "worker logs `ERROR: <b>replica 0</b> is back`", "worker breaks the assertion"];
     assert!(!says(here, &format!("explain {file}"), 0, &steps).contains("diary"));
     says(here, &format!("report {file} --output report"), 0, &[]);
     for name in ["README.md", "timeline.svg", "timeline.html", "events.txt"] {
@@ -65,7 +65,7 @@ fn roles_name_the_machines_and_harmless_losses_are_left_out() {
 }
 
 /// A saved failure in which the driver sends one packet, and `db` fails after a kill that aims at the primary. The clocks
-/// run four times as fast as virtual time.
+/// run four times as fast as simulated time.
 pub fn killed_database() -> TempDir {
     let folder = cluster(
         r#"speed = 4

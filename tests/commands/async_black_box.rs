@@ -40,7 +40,7 @@ fn a_failed_check_is_minimized_and_told_with_its_operations_lines_and_messages()
     // Only one of the elements is lost, so only its operation is in the witness.
     let logged = story.lines().filter_map(|line| line.split_once("logs `")?.1.strip_suffix(" stays in memory`."));
     assert!(logged.filter(|element| story.contains(&format!("sends `add {element}`"))).count() >= 2, "{story}");
-    let timeline = printed("timeline --show-messages --show-faults", 0);
+    let timeline = printed("timeline --show-messages", 0);
     assert!(timeline.contains("message: Elements {") && !timeline.contains("loading"), "{timeline}");
 }
 

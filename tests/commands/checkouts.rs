@@ -151,7 +151,7 @@ fn one_line_makes_a_known_bug_fail_the_gate() {
         write(here.path(), "known.toml", &format!("extends = 'kimberlite'\nfixed = [{fixed}]"));
         vopr(here.path(), "repro --known known.toml").arg(root().join(KNOWN_BUG)).assert()
     };
-    run("").code(0).stdout(contains("a known cause, so no failure: finding 22:"));
+    run("").code(0).stdout(contains("a known bug, so no failure: finding 22:"));
     run("'finding 2'").code(0).stderr(contains("warning").not());
     run("'finding22'").code(0).stderr(contains("`fixed` has `finding22`, but no reason"));
     run("'finding 22'").code(1);

@@ -24,7 +24,7 @@ fn unknown_names_get_the_nearest_suggestion() {
     check("fuzz combined --scenario qqqq --runs 1", 2, "`vopr scenarios` lists them");
     check("repro x --target qqqq", 2, "the targets are");
     check("run --scenario byzantine_dvc", 2, "is a fuzz target; its scenarios are");
-    check("run --phase 12", 2, "phases go from 0 to 11");
+    check("run --phase 12", 2, "groups go from 0 to 11");
 }
 
 #[test]

@@ -49,7 +49,7 @@ fn a_lie_of_a_file_needs_no_palette_and_is_no_pass_without_a_liar() {
 fn a_file_of_which_no_action_is_ever_due_is_no_pass() {
     let never = "After = { watch = 'StateInstalled', count = 200, delay = '0ms' }";
     for text in search("", "", &[(never, "PowerLoss = { down = '50ms' }")], 1) {
-        assert!(text.contains("it was never due") && text.contains("VACUOUS"), "{text}");
+        assert!(text.contains("it was never due") && text.contains("INCONCLUSIVE"), "{text}");
     }
 }
 

@@ -164,7 +164,7 @@ fn each_command_tells_the_witness_in_the_words_of_the_workload() {
     let last = history["witness"]["calls"].as_array().and_then(|calls| calls.last()?.as_u64()).expect("a call");
     let words = history["calls"][last as usize]["words"].as_str().expect("words");
     assert_eq!(history["nodes"][0]["spans"][0]["state"], "up");
-    let printed = ["explain a.kmb", "timeline a.kmb --show-faults", "timeline a.kmb --json", "show a.kmb --events"];
+    let printed = ["explain a.kmb", "timeline a.kmb", "timeline a.kmb --json", "show a.kmb --events"];
     let exported = ["export a.kmb --to porcupine", "export a.kmb --to perfetto"];
     let mut texts: Vec<_> = printed.iter().chain(&exported).map(|arguments| stdout(&mut run(arguments), 0)).collect();
     for file in ["a.svg", "a.html"] {

@@ -1,4 +1,4 @@
-//! `--known` and `vopr known add`: a gate that is green for known causes and red for any other.
+//! `--known` and `vopr known add`: a gate that is green for known bugs and red for any other.
 
 use std::fs;
 use std::path::Path;
@@ -30,12 +30,12 @@ fn runs_end_at_a_known_cause_and_fail_at_a_new_one() {
     let known = scenario["known"][CAUSE].as_u64().expect("a count");
     assert!(known > 20 && scenario["violated"] == 0 && value["known"][0]["runs"] == known, "{value}");
     assert_eq!(known + scenario["passed"].as_u64().unwrap() + scenario["vacuous"].as_u64().unwrap(), 30);
-    assert!(kmb_files(&here.path().join("failures")).is_empty(), "a known cause is no failure");
+    assert!(kmb_files(&here.path().join("failures")).is_empty(), "a known bug is no failure");
 
     let repro = format!("repro {}", value["known"][0]["file"].as_str().expect("a file"));
     assert!(stdout(&mut vopr(here.path(), &repro), 1).contains(CAUSE));
     let text = stdout(vopr(here.path(), &repro).env("VOPR_KNOWN", "known.toml"), 0);
-    assert!(text.contains("a known cause, so no failure: issue-7"), "{text}");
+    assert!(text.contains("a known bug, so no failure: issue-7"), "{text}");
 
     let new = json(
         &mut vopr(here.path(), &format!("{RUN} {OLD} --bug commit-quorum-minus-one --known known.toml --format json")),
@@ -43,7 +43,7 @@ fn runs_end_at_a_known_cause_and_fail_at_a_new_one() {
     );
     assert!(new["scenarios"][0]["violations"]["commit_quorum"].as_u64() > Some(0), "{new}");
     let brief = stdout(&mut vopr(here.path(), &format!("{RUN} --known known.toml")), 0);
-    assert!(brief.contains("0 of 1 known cause met") && !brief.contains(CAUSE), "{brief}");
+    assert!(brief.contains("0 of 1 known bug met") && !brief.contains(CAUSE), "{brief}");
     let fixed = stdout(&mut vopr(here.path(), &format!("{RUN} --known known.toml --verbose")), 0);
     assert!(fixed.contains(&format!("known, but not met: {CAUSE}")), "{fixed}");
 }
@@ -63,8 +63,8 @@ fn a_campaign_lists_known_causes_and_keeps_their_states() {
         "same_violation_same_digest"
     );
     let stats = stdout(&mut vopr(here.path(), "stats"), 0);
-    assert!(stats.contains(" ended at a known cause\n") && stats.starts_with("0 failures"), "{stats}");
-    // A campaign keeps only the inputs that it has made. Most runs of this scenario have the known cause.
+    assert!(stats.contains(" ended at a known bug\n") && stats.starts_with("0 failures"), "{stats}");
+    // A campaign keeps only the inputs that it has made. Most runs of this scenario have the known bug.
     let kept = format!("byzantine_inflated_commit {OLD} --known known.toml --format json");
     json_either_way(&mut vopr(here.path(), &format!("fuzz {kept} --runs 50 --seed 1 --no-minimize")));
     let corpus = json(&mut vopr(here.path(), &format!("corpus stats {kept}")), 0);
@@ -201,7 +201,7 @@ fn no_entry_excuses_a_stall_without_a_diagnosis() {
     stdout(&mut vopr(here.path(), &format!("{run} --save-failures --no-minimize")), 1);
     let file = kmb_files(&here.path().join("failures")).remove(0);
     let stall = json(vopr(here.path(), "repro --format json").arg(&file), 1);
-    let advice = || predicate::str::contains("a stall counts as known only if it has a diagnosis");
+    let advice = || predicate::str::contains("a liveness failure counts as known only if it has a diagnosis");
     let rule = format!("liveness: {}", stall["violation"]["rule"].as_str().unwrap());
     for rule in ["liveness", &rule, stall["cause"].as_str().unwrap()] {
         fs::write(here.path().join("known.toml"), format!("[[known]]\nrule = '{rule}'\nreason = 'other'")).unwrap();
@@ -228,7 +228,7 @@ fn a_failure_that_persists_with_the_remedy_of_its_entry_is_new() {
     assert!(run("", 0).contains("by symptom only, so they may hide other bugs: issue 7\n"));
     for useless in ["remedy.without_bug = 'skipped-fsync'", "remedy.cluster = { repair_entries = 3, pre_vote = false }"]
     {
-        assert!(run(useless, 1).contains("persists with its remedy"));
+        assert!(run(useless, 1).contains("persists with its workaround"));
         repro(1);
     }
     assert!(!run("remedy.without_bug = 'dvc-inflated-commit'", 0).contains("by symptom"));

@@ -62,6 +62,15 @@ fn help_and_version_are_no_errors() {
 }
 
 #[test]
+fn tables_keep_their_shape_in_a_pipe() {
+    for command in ["scenarios", "bugs"] {
+        let text = crate::support::stdout(&mut vopr(directory().path(), command), 0);
+        let rules: Vec<_> = text.lines().filter(|line| line.starts_with('─')).collect();
+        assert!(!rules.is_empty() && rules.iter().all(|line| line.chars().count() <= 120), "{text}");
+    }
+}
+
+#[test]
 fn help_fits_two_screens() {
     let here = directory();
     for command in ["", "run", "fuzz", "repro", "regress", "new", "init", "timeline", "minimize", "corpus pack"] {

@@ -1,4 +1,4 @@
-//! Runs go on past known causes. The published Kimberlite crate has bugs that most runs meet first, and others behind those.
+//! Runs go on past known bugs. The published Kimberlite crate has bugs that most runs meet first, and others behind those.
 
 use std::fs;
 
@@ -16,7 +16,7 @@ fn the_summary_says_how_many_runs_met_a_known_bug_and_how_far_they_got() {
     let text = stdout(&mut vopr(here.path(), &format!("{RUN} --iterations 4 --known built-in")), 0);
     let summary = "; 4 of 4 runs (100 %) met a known bug, and 4 reached the situation that their scenario tests\n";
     let lines = text.lines().filter(|line| !line.contains("vopr repro ")).count();
-    assert!(text.starts_with(&format!("known causes{summary}")) && lines < 20 && !text.contains("not met"), "{text}");
+    assert!(text.starts_with(&format!("known bugs{summary}")) && lines < 20 && !text.contains("not met"), "{text}");
     let without_list = json(&mut vopr(here.path(), &format!("{RUN} --iterations 4 --format json")), 1);
     assert!(without_list["scenarios"][0]["reached_situation"].as_u64() < Some(4), "{without_list}");
 }
@@ -39,7 +39,7 @@ fn a_bug_behind_a_known_one_fails_and_replays_without_the_list() {
     let run = "run --system kimberlite --scenario client_session_view_change_lockout --iterations 8 --seed 1 --known known.toml";
     let value = json(&mut vopr(here.path(), &format!("{run} --save-failures --no-minimize --format json")), 1);
     let failures = value["scenarios"][0]["failures"].as_array().unwrap();
-    let behind = failures.iter().find(|failure| failure["behind_known"] == true).expect("one behind a known cause");
+    let behind = failures.iter().find(|failure| failure["behind_known"] == true).expect("one behind a known bug");
     assert_eq!(behind["rule"], "prepares a committed request again");
     let again = json(&mut vopr(here.path(), &format!("repro {} --format json", behind["file"].as_str().unwrap())), 1);
     assert_eq!(again["result"], "same_violation_same_digest");
@@ -54,13 +54,13 @@ fn a_bug_behind_a_known_one_fails_and_replays_without_the_list() {
     assert_eq!(first(&["--only", "exactly_once: prepares a committed request again"])["digest"], behind["digest"]);
 }
 
-/// `vopr init` of that release copied this list into checkouts, when runs still ended at a known cause.
+/// `vopr init` of that release copied this list into checkouts, when runs still ended at a known bug.
 #[test]
 fn the_list_of_an_earlier_release_keeps_the_gate_green() {
     let here = directory();
     let mut run = vopr(here.path(), &format!("{RUN} --scenario swizzle_clogging --iterations 5 --known"));
     let text = stdout(run.arg(root().join("tests/stored/158eeb1b/kimberlite-known.toml")), 0);
-    assert!(text.contains("of 54 known causes met"), "{text}");
+    assert!(text.contains("of 54 known bugs met"), "{text}");
 }
 
 #[test]

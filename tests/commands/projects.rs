@@ -54,7 +54,7 @@ fn an_option_outranks_the_variable_and_that_the_file() {
         vopr(here.path(), &format!("{FAILING} {option}")).env("VOPR_SYSTEM", variable).assert()
     };
     with("other", "").code(2).stderr(contains("VOPR_SYSTEM: unknown system `other`"));
-    // The known causes are those of another system.
+    // The known bugs are those of another system.
     with("vsr", "").code(1);
     with("other", "--system vsr").code(1);
 }

@@ -143,7 +143,7 @@ fn scenarios_and_known_violations_of_the_second_release_are_read() {
 #[test]
 fn a_vacuous_run_of_the_second_release_is_no_death() {
     let shown = stdout(vopr(directory().path(), "show").arg(stored("15afc60e/vacuous-run.kmb")), 0);
-    assert!(shown.contains("missed a mark") && !shown.contains("died"), "{shown}");
+    assert!(shown.contains("missed a coverage goal") && !shown.contains("died"), "{shown}");
 }
 
 /// The log of the first has lists and its files are of version 2; that of the second has names, and files of version 3.

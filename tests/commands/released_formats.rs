@@ -158,7 +158,7 @@ mod servers {
         };
         assert!(run("repro", 1).contains("reproduced: the same violation"));
         let story = run("explain", 0);
-        let steps: Vec<_> = story.lines().filter_map(|line| Some(line.split_once("takes a step: ")?.1)).collect();
+        let steps: Vec<_> = story.lines().filter_map(|line| Some(line.split_once("takes an operation: ")?.1)).collect();
         assert_eq!(steps, ["close", "write"]);
     }
 

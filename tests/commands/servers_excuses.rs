@@ -1,4 +1,4 @@
-//! An excuse is as narrow as its evidence: which exits of a server pass, what a known cause hides, and what shows a fix.
+//! An excuse is as narrow as its evidence: which exits of a server pass, what a known bug hides, and what shows a fix.
 
 use std::fs;
 use std::path::Path;

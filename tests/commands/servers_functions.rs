@@ -152,5 +152,9 @@ fn a_campaign_says_once_that_a_program_cannot_be_read() {
     fs::write(here.path().join("store"), bytes).expect("a file");
     cluster(here.path(), "correct", "");
     let text = stdout(&mut vopr(here.path(), &format!("{FUZZ} --jobs 2")), 0);
-    assert_eq!(text.matches("/store has no function sites: its tables are damaged").count(), 1, "{text}");
+    assert_eq!(
+        text.matches("/store has no injection points in functions: its tables are damaged").count(),
+        1,
+        "{text}"
+    );
 }

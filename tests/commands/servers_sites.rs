@@ -94,7 +94,7 @@ fn a_campaign_says_what_it_has_tried_and_the_next_one_goes_on_until_the_server_c
     let ([first, _], [second, all]) = (pairs("--runs 4"), pairs("--runs 8 --jobs 2"));
     assert!(0 < first && first < second && second < all, "{first}, then {second} of {all}");
     let stats = stdout(&mut vopr(here.path(), "stats --sites"), 0);
-    assert!(stats.contains(&format!("{second} of {all} pairs tried")), "{stats}");
+    assert!(stats.contains(&format!("{second} of {all} faults tried")), "{stats}");
     assert!(stats.contains("after the rename of `new.N`"), "{stats}");
     #[cfg(feature = "dashboard")]
     {

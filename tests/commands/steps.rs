@@ -32,7 +32,7 @@ fn minimized(here: &Path) -> (String, Vec<String>) {
         assert!(replay.contains("the same violation and the same digest"), "{replay}");
     }
     let story = stdout(&mut on_cluster(here, "explain small.kmb"), 0);
-    (report, story.lines().filter_map(|line| Some(line.split_once("takes a step: ")?.1.into())).collect())
+    (report, story.lines().filter_map(|line| Some(line.split_once("takes an operation: ")?.1.into())).collect())
 }
 
 #[test]

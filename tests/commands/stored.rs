@@ -107,7 +107,7 @@ fn neither_a_newer_rule_nor_a_known_cause_hides_the_stored_violation() {
     fs::write(here.path().join("new.kmb"), kmb.encode().unwrap()).unwrap();
     assert_eq!(json(&mut vopr(here.path(), "repro new.kmb --format json"), 1)["result"], "other_violation");
     stdout(&mut vopr(here.path(), "known add new.kmb --reason earlier"), 0);
-    // In the old file, the known cause is an earlier step of the stored failure.
+    // In the old file, the known bug is an earlier step of the stored failure.
     for (file, code) in [("new.kmb", 1), ("old.kmb", 0)] {
         let value = json(&mut vopr(here.path(), &format!("repro {file} --known known.toml --format json")), code);
         assert_eq!(value["violation"]["rule"], *rule);

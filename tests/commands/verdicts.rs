@@ -78,9 +78,9 @@ fn a_vacuous_run_is_no_pass_and_no_death() {
     let value = json(&mut vopr(here.path(), run), 1);
     assert_eq!((&value["verdict"], &value["scenarios"][0]["verdict"]), (&"vacuous".into(), &"inconclusive".into()));
     let shown = stdout(vopr(here.path(), "show").arg(&kmb_files(&here.path().join("failures"))[0]), 0);
-    assert!(shown.contains("missed a mark") && !shown.contains("died"), "{shown}");
+    assert!(shown.contains("missed a coverage goal") && !shown.contains("died"), "{shown}");
     let campaign = stdout(&mut vopr(here.path(), "fuzz --scenario-file mine.toml --runs 30 --seed 1"), 1);
-    assert!(campaign.contains("all runs were vacuous") && !campaign.starts_with("passed"), "{campaign}");
+    assert!(campaign.contains("all runs were inconclusive") && !campaign.starts_with("passed"), "{campaign}");
 }
 
 #[test]
@@ -211,7 +211,7 @@ fn every_search_counts_the_runs_that_an_ignored_panic_cuts_off() {
     }
     let fuzz = format!("fuzz {SCENARIO} {PANICS} --runs 60 --corpus inputs --ignore no_panic --output-dir fuzzed");
     // Each run that gets to the lie panics, so runs pass only without the marks of the scenario.
-    assert!(stdout(&mut vopr(here.path(), &fuzz.replace("fuzzed", "alone")), 1).contains("VACUOUS"));
+    assert!(stdout(&mut vopr(here.path(), &fuzz.replace("fuzzed", "alone")), 1).contains("INCONCLUSIVE"));
     let exported = stdout(&mut vopr(here.path(), &format!("scenarios --export {SCENARIO}")), 0);
     fs::write(here.path().join("mine.toml"), exported.replace("\nmarks = ", "\nmarks = [] # ")).unwrap();
     let text = stdout(&mut vopr(here.path(), &fuzz.replace(SCENARIO, "--scenario-file mine.toml")), 0);
@@ -224,7 +224,7 @@ fn every_search_counts_the_runs_that_an_ignored_panic_cuts_off() {
     assert!(stdout(&mut vopr(here.path(), "stats --data-dir fuzzed"), 0).contains(line));
     // The one run of this campaign is cut off.
     let text = stdout(&mut vopr(here.path(), &fuzz.replace("60", "1").replace("fuzzed", "once")), 1);
-    assert!(text.contains("CUT OFF; 1 of 1 run"), "{text}");
+    assert!(text.contains("INCOMPLETE; 1 of 1 run"), "{text}");
 }
 
 #[test]

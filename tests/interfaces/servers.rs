@@ -36,7 +36,7 @@ fn the_dashboard_has_verdicts_and_searches_the_logs() {
 
     let Some(mut browser) = Browser::start() else { return };
     let link = page.split('"').find(|part| part.starts_with("/failures/")).expect("a link");
-    assert!(dashboard.page(link).contains("worker breaks the property"));
+    assert!(dashboard.page(link).contains("worker breaks the assertion"));
     browser.open(&dashboard.url(link));
     browser.wait_for("document.querySelector('.filter')?.hidden === false");
     let search = "filter.value = 'is BACK'; filter.dispatchEvent(new Event('input')); \

@@ -66,7 +66,7 @@ fn code_inside_a_run_uses_nothing_nondeterministic() {
     }
 }
 
-/// The simulator's own verdict knows nothing of cut-off runs or known causes, so a command that read it would disagree
+/// The simulator's own verdict knows nothing of cut-off runs or known bugs, so a command that read it would disagree
 /// with the others.
 #[test]
 fn only_the_executor_decides_what_a_run_has_shown() {

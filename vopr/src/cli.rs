@@ -35,7 +35,7 @@ const AFTER_HELP: &str = "\
 Exit codes: 0 all passed, 1 a violation was found or nothing was checked, 2 wrong usage, 3 an I/O error.
 `repro`, `regress` and `check` exit with 4, 5 or 6 if they cannot decide; see docs/reference/verdicts.md.
 Environment variables: VOPR_SYSTEM, VOPR_KNOWN, VOPR_DATA_DIR, VOPR_SEED, VOPR_ITERATIONS, VOPR_NO_COLOR, NO_COLOR.
-The nearest vopr.toml can set the systems, the known causes and the data directory.";
+The nearest vopr.toml can set the systems, the known bugs and the data directory.";
 
 #[derive(Subcommand)]
 enum Command {
@@ -51,7 +51,7 @@ enum Command {
     Show(failure::show::Arguments),
     /// Draw a failure: a lane for each client and each replica
     Timeline(failure::timeline::Arguments),
-    /// Shrink a failure to the smallest case with the same cause
+    /// Shrink a failure to the smallest test case with the same signature
     Minimize(failure::minimize::Arguments),
     /// Find the event after which the failure is certain
     Bisect(failure::bisect::Arguments),

@@ -84,6 +84,10 @@ pub(crate) fn apply(
         ("system", _) => share::fixed(argument, system.clone()),
         ("time_limit", _) => argument.default_value(&*format!("{}s", limits.time_of_a_run().as_secs()).leak()),
         ("memory_limit", _) if are_own => argument.default_value(&*limits.megabytes.to_string().leak()),
+        // The runs of a library would take hours there.
+        ("iterations", _) if system == system_file::SYSTEM && line.is(&["run"]) && share::own().is_none() => {
+            argument.default_value("10")
+        }
         ("known", _) => argument.default_values(suites.known(&system).iter().map(|file| leaked(file))),
         (_, Some(folder)) if argument.get_env() == Some("VOPR_DATA_DIR".as_ref()) => {
             argument.default_value(leaked(folder))

@@ -40,7 +40,8 @@ const ALL_CHECKED: &str = "every invariant is always checked";
 const MARKS: &str = "a scenario fails by itself if its runs do not show what it is for";
 
 /// Options that are accepted and change nothing: the command, the option, whether it has a value, and why.
-const IDLE: [(&str, &str, bool, &str); 9] = [
+const IDLE: [(&str, &str, bool, &str); 10] = [
+    ("timeline", "show-faults", false, "faults are always shown"),
     ("run", "save-failures", false, "failures are always saved"),
     ("run", "enable-invariant", true, ALL_CHECKED),
     ("run", "core-invariants-only", false, ALL_CHECKED),

@@ -143,7 +143,7 @@ fn count(mut judge: Judge, source: &str) {
     }
 }
 
-/// Logs the random plans of the search, made without coverage and without libFuzzer.
+/// Logs the random fault schedules of the search, made without coverage and without libFuzzer.
 fn control(Judge { target, mut engine, .. }: Judge) {
     let mut control = Control::new(&target.choice, number("SEED").expect("a seed") as u64);
     loop {

@@ -15,7 +15,7 @@ use crate::base::terminal::count;
 pub use crate::base::text::{about, command, path, path_argument, printable, program, quoted, replay};
 pub use sim::base::words::{entry, replicas, spaced, time};
 
-/// Formats a point in virtual time. It is always in milliseconds, so that points can be compared and distinguished at
+/// Formats a point in simulated time. It is always in milliseconds, so that points can be compared and distinguished at
 /// any time of a run.
 pub fn moment(at: Time) -> String {
     Clock::default().moment(at)
@@ -81,8 +81,8 @@ pub(crate) fn when(when: When, clock: Clock) -> String {
 pub(crate) fn at_site(AtSite { name, delay, .. }: AtSite, clock: Clock) -> String {
     match (delay, name.text()) {
         (0, Some(_)) => format!("just {name}"),
-        (0, None) => format!("at the site {name}"),
-        _ => format!("{} from the site \"{name}\"", clock.time(delay)),
+        (0, None) => format!("at the injection point {name}"),
+        _ => format!("{} from the injection point \"{name}\"", clock.time(delay)),
     }
 }
 
@@ -198,7 +198,7 @@ pub fn skipped(why: SkipReason) -> &'static str {
         SkipReason::TooMuchDamage => "the damage budget is used up",
         SkipReason::NoTarget => "there is no such target, or it is down already",
         SkipReason::NothingWritten => "the disk has no suitable record to damage yet",
-        SkipReason::NoLiar => "the run has no liar",
+        SkipReason::NoLiar => "the run has no Byzantine replica",
         SkipReason::NotAllowed => "the configuration does not allow it",
     }
 }

@@ -31,7 +31,7 @@ pub fn check_one_copy_of_properties() -> Result<(), Error> {
         return Ok(());
     }
     Err(Error::usage(format!(
-        "{} has {PACKAGE} from {}, and only the properties of vopr's own copy would be checked; \
+        "{} has {PACKAGE} from {}, and only the assertions of vopr's own copy would be checked; \
          take {PACKAGE} from the same source as vopr",
         text::path(&file),
         text::printable(&sources.join(" and from "))

@@ -5,7 +5,7 @@ pub fn lacks(platform: &str) -> Option<String> {
     (platform != "linux").then(|| {
         format!(
             "on {platform}, the limit of a run counts elapsed time and not processor time, only libFuzzer watches a worker's \
-             memory, and a property that no run reaches is not listed"
+             memory, and an assertion that no run reaches is not listed"
         )
     })
 }

@@ -1,5 +1,5 @@
 //! What the system under test prints and logs: a command that shows a single run puts it into the record of the run, at the
-//! event and the virtual time at which it was printed.
+//! event and the simulated time at which it was printed.
 //!
 //! The standard output and the standard error of the process go to a file meanwhile, which the simulator empties whenever a
 //! replica has done something. So it does not matter how something is printed: `println!`, `dbg!`, the crates `log` and

@@ -1,4 +1,4 @@
-//! `vopr.toml`: the systems, the known causes and the data directory of a project. An option outranks its variable, and the
+//! `vopr.toml`: the systems, the known bugs and the data directory of a project. An option outranks its variable, and the
 //! variable outranks this file.
 
 use std::path::{Path, PathBuf};
@@ -14,7 +14,7 @@ use crate::base::{files, system_file, text};
 /// The name of the file.
 pub const FILE: &str = "vopr.toml";
 
-/// What stands for vopr's own list of known causes, wherever a file of them is named.
+/// What stands for vopr's own list of known bugs, wherever a file of them is named.
 pub const BUILT_IN: &str = "built-in";
 
 /// Names a folder below which the file may belong to another user.
@@ -36,7 +36,7 @@ pub struct Project {
     pub system: Option<String>,
     /// The line that names it.
     pub system_line: usize,
-    /// The files with the known causes of that system.
+    /// The files with the known bugs of that system.
     pub known: Vec<PathBuf>,
     /// Where findings, the log and the corpora go.
     pub data_dir: Option<PathBuf>,

@@ -19,6 +19,9 @@ const PADDING: usize = 2;
 /// A cell of at most this width stays on one line.
 const SHORT: usize = 24;
 
+/// The width of a table in a pipe, unless its columns need more. It loses none there.
+const IN_A_PIPE: usize = 120;
+
 /// A table.
 pub struct Table {
     headers: Vec<String>,
@@ -61,7 +64,7 @@ impl Table {
         cells.peek().is_some() && cells.all(|cell| cell.starts_with(|first: char| first.is_ascii_digit()))
     }
 
-    /// The table in this width; in one line a row if there is no limit.
+    /// The table in the width of a terminal, if there is one.
     fn fitted(&self, width: Option<usize>) -> comfy_table::Table {
         let mut kept: Vec<usize> = (0..self.headers.len()).collect();
         // A column of space between two columns.
@@ -77,9 +80,8 @@ impl Table {
         for row in &self.rows {
             table.add_row(kept.iter().map(|column| row.get(*column).map_or("", String::as_str)));
         }
-        if let Some(width) = width {
-            table.set_content_arrangement(ContentArrangement::Dynamic).set_width(width.max(least(&kept)) as u16);
-        }
+        let width = width.unwrap_or(IN_A_PIPE).max(least(&kept));
+        table.set_content_arrangement(ContentArrangement::Dynamic).set_width(width as u16);
         for (column, place) in kept.iter().zip(0..) {
             let Some(to) = table.column_mut(place) else { continue };
             to.set_constraint(ColumnConstraint::LowerBoundary(Width::Fixed(self.least(*column) as u16)));

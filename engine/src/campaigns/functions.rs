@@ -34,7 +34,7 @@ enum Line {
 pub struct ProgramReach {
     /// Its path.
     pub path: String,
-    /// Why it has no function sites.
+    /// Why it has no injection points in functions.
     pub problem: Option<String>,
     /// Its packages.
     pub packages: Vec<PackageReach>,

@@ -32,10 +32,10 @@ impl Rows {
         [
             (self.failed, "failed"),
             (self.known, "ended at a known bug"),
-            (self.cut_off, "cut off"),
+            (self.cut_off, "not checked to the end"),
             (self.unreported, "lost with their process"),
             (self.unsorted, "without a recorded result"),
-            (self.vacuous, "vacuous"),
+            (self.vacuous, "inconclusive"),
         ]
     }
 

@@ -62,7 +62,11 @@ impl CutOffRuns {
 
     /// The number of the runs and their reason, in words.
     pub fn words(&self) -> String {
-        format!("{} cut off: {}", count(self.runs as usize, "run was", "runs were"), format::printable(&self.reason))
+        format!(
+            "{} not checked to the end: {}",
+            count(self.runs as usize, "run was", "runs were"),
+            format::printable(&self.reason)
+        )
     }
 }
 
@@ -120,12 +124,12 @@ impl Unchecked {
         first
     }
 
-    /// Counts a run that missed a mark.
+    /// Counts a run that missed a coverage goal.
     pub fn add_vacuous(&mut self) {
         self.vacuous += 1;
     }
 
-    /// How many runs missed a mark.
+    /// How many runs missed a coverage goal.
     pub fn vacuous(&self) -> u64 {
         self.vacuous
     }
@@ -221,7 +225,7 @@ mod tests {
         one.merge(&other);
         assert_eq!(one.cut_off, reversed.cut_off);
         let sums: Vec<_> = one.cut_off().map(|(sum, example)| (sum.reason.as_str(), sum.runs, example.seed)).collect();
-        assert_eq!(sums, [("a lying replica panicked", 2, 3), ("signal 9", 2, 2)]);
+        assert_eq!(sums, [("a Byzantine replica panicked", 2, 3), ("signal 9", 2, 2)]);
         assert!(one.fails_search_of(1_000) && one.take().runs() == 4 && one.take().cut_off().count() == 0);
         assert!(!add(&mut one, CutOffKind::LiarPanicked, "again", 1));
     }

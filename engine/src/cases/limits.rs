@@ -9,7 +9,7 @@ use sim::{Action, BugSet, Case, Lie, ReplicaId, Target, Time};
 
 use crate::base::text::printable;
 
-/// No action lasts longer, or waits longer, than an hour of virtual time: sums of times then never overflow.
+/// No action lasts longer, or waits longer, than an hour of simulated time: sums of times then never overflow.
 const SPAN_MAX: Time = 3_600 * SECOND;
 /// No name is longer than this.
 const NAME_BYTES_MAX: usize = 64;
@@ -47,7 +47,7 @@ pub fn check_stored(case: &Case) -> Result<(), String> {
     entries.iter().try_for_each(|entry| check_ignored(&entry.name))?;
     let replicas = case.config.cluster.replicas;
     if let Some(liar) = case.liars.iter().find(|liar| liar.0 >= replicas) {
-        return Err(format!("the liar is {liar}; there are {replicas} replicas"));
+        return Err(format!("the Byzantine replica is {liar}; there are {replicas} replicas"));
     }
     for (index, action) in case.actions.iter().enumerate() {
         check_action(action).map_err(|what| format!("action {}: {what}", index + 1))?;

@@ -12,7 +12,7 @@ use sim::protocol::fault::{Fault, FaultFamily};
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Needs(u16);
 
-/// Lists of known causes and failure files have these words.
+/// Lists of known bugs and failure files have these words.
 const WITHOUT_FAULTS: &str = "a run without faults";
 const AND: &str = " and ";
 

@@ -19,7 +19,7 @@ pub struct Violation {
     pub invariant: String,
     /// Which rule of it.
     pub rule: String,
-    /// When, in virtual time.
+    /// When, in simulated time.
     pub at: Time,
     /// During which event.
     pub event: u64,

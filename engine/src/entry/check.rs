@@ -1,7 +1,7 @@
 //! Tests of a system under test as plain functions: for `#[test]`, without the command line.
 //!
 //! `VOPR_ITERATIONS` and `VOPR_SEED` set the number of runs of each scenario (100) and the seed of all runs (1), as they do
-//! for `vopr run`. `VOPR_KNOWN` names a file of known causes.
+//! for `vopr run`. `VOPR_KNOWN` names a file of known bugs.
 
 use std::fmt::Write;
 use std::path::{Path, PathBuf};
@@ -38,7 +38,7 @@ fn setting(name: &str, default: u64) -> u64 {
     })
 }
 
-/// The known causes in this file and in the one that `VOPR_KNOWN` names.
+/// The known bugs in this file and in the one that `VOPR_KNOWN` names.
 fn known(system: &SystemEntry, file: Option<&Path>) -> Known {
     let named = std::env::var_os("VOPR_KNOWN").filter(|path| !path.is_empty()).map(PathBuf::from);
     let files: Vec<PathBuf> = file.map(Path::to_path_buf).into_iter().chain(named).collect();
@@ -89,7 +89,7 @@ pub fn check<S: System>() {
     check_all(const { &SystemEntry::of::<S>() }, Vec::new(), None);
 }
 
-/// The same as [`check`], but a run that ends at one of the known causes in a file is no failure; `docs/guides/known-bugs.md` describes it.
+/// The same as [`check`], but a run that ends at one of the known bugs in a file is no failure; `docs/guides/known-bugs.md` describes it.
 ///
 /// # Panics
 /// As [`check`] does, and if the file is wrong or an entry has expired.
@@ -151,7 +151,7 @@ fn failure(system: &'static SystemEntry, found: Failure, scenario: &str) -> Stri
         let outcome = engine.run(&small.case, RunOptions::PLAIN);
         Failure::new(small.case, system.version, found.origin.clone(), Some(&outcome))
     });
-    // A failure behind a known bug, or one that persists with its remedy, has another cause when it runs alone.
+    // A failure behind a known bug, or one that persists with its workaround, has another cause when it runs alone.
     let kmb = small.filter(|small| small.cause() == found.cause()).unwrap_or(found);
     let (Violation { expected, seen, .. }, cause) = kmb.expected.clone().zip(kmb.cause()).expect("a violation");
     let [expected, seen] = [expected, seen].map(|text| system.wording().of(&cause.invariant, &text));

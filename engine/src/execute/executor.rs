@@ -25,11 +25,11 @@ const CONFIRMATIONS: u8 = 3;
 const LATE: &str = "the system came back later, so raise `recovery` if that is in time; ";
 const NEVER: &str = "a much longer wait did not help; ";
 
-/// Runs the cases of one system, under its list of known causes.
+/// Runs the cases of one system, under its list of known bugs.
 pub(crate) struct Executor {
     pub engine: Engine,
     pub known: Known,
-    /// Runs cases past known causes or with fewer faults, so that the states of those runs do not steer a search.
+    /// Runs cases past known bugs or with fewer faults, so that the states of those runs do not steer a search.
     pub engine_past_known: Option<Engine>,
     /// Is told when a stall awaits its longer run, and when that run has cleared it.
     pub on_suspicion: Box<dyn Fn(bool)>,
@@ -77,13 +77,13 @@ pub(crate) struct Run<'a> {
     pub origin: Origin,
     pub outcome: Outcome,
     pub result: RunResult,
-    /// Whether the violation follows a known cause. `case` is then one that shows it without the list.
+    /// Whether the violation follows a known bug. `case` is then one that shows it without the list.
     pub is_behind_known: bool,
     /// Whether its cause has the needs of a familiar bug, without a run that confirms them.
     pub is_presumed: bool,
-    /// Whether it was [stopped](Executor::search) at a violation beyond the promise. Its case would replay differently.
+    /// Whether it was [stopped](Executor::search) at a violation outside the fault model. Its case would replay differently.
     pub is_stopped: bool,
-    /// Whether it reached the situation that its scenario tests, perhaps after a known cause.
+    /// Whether it reached the situation that its scenario tests, perhaps after a known bug.
     pub reached_situation: bool,
     /// The states, the sites and the clock of the run, up to its first violation.
     pub engine: &'a Engine,
@@ -103,7 +103,7 @@ impl Executor {
         self.run_once(job).past_known()
     }
 
-    /// Runs a case of a search up to its first violation, or to a known one beyond the promise. That one would excuse
+    /// Runs a case of a search up to its first violation, or to a known one outside the fault model. That one would excuse
     /// whatever follows, and a broken cluster can take ten times as long as others. A stall of servers is not
     /// [confirmed](Run::confirm) yet.
     pub(crate) fn search(&mut self, mut job: Job) -> Run<'_> {
@@ -275,7 +275,7 @@ impl Run<'_> {
         self
     }
 
-    /// If the run ended at a known cause, looks for a new bug [behind it](past_known).
+    /// If the run ended at a known bug, looks for a new bug [behind it](past_known).
     pub(crate) fn past_known(mut self) -> Self {
         let (RunResult::Known(cause, _), false) = (&self.result, self.is_stopped) else { return self };
         let system = self.engine.system();
@@ -291,7 +291,7 @@ impl Run<'_> {
         self
     }
 
-    /// Whether it ended at a known cause, or went on broken after one.
+    /// Whether it ended at a known bug, or went on broken after one.
     pub(crate) fn has_met_known(&self) -> bool {
         matches!(self.result, RunResult::Known(..)) || self.known.is_met_by(&self.outcome)
     }

@@ -97,7 +97,9 @@ impl Fates {
             Fate::NotDue => Some("it was never due".to_string()),
             Fate::Idle => Some("no packet, call or thread met it".to_string()),
             Fate::Skipped(why) => Some(format!("it was skipped, since {why}")),
-            Fate::Untold => Some("the liar sent no message with that field; is its name misspelt?".to_string()),
+            Fate::Untold => {
+                Some("the Byzantine replica sent no message with that field; is its name misspelt?".to_string())
+            }
             Fate::Done => None,
         };
         self.0.iter().filter_map(|(line, fate)| Some((*line, why(fate)?))).collect()

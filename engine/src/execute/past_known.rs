@@ -1,7 +1,7 @@
 //! Looks for new bugs behind a known one.
 //!
 //! A known bug leaves the cluster broken, so most of what the invariants report afterwards is only its consequence. The system's
-//! [local rules](sim::System::LOCAL_RULES) are the exception. So a case that ends at a known cause is run a second time: that run
+//! [local rules](sim::System::LOCAL_RULES) are the exception. So a case that ends at a known bug is run a second time: that run
 //! checks only the local rules that are not known, and goes on after every other violation.
 
 use sim::invariants::ignored::covers;
@@ -14,14 +14,14 @@ use crate::stored::named;
 use crate::systems::{Engine, SystemEntry};
 use sim::Outcome;
 
-/// Whether a search runs this input past its known cause. Such a run takes several times as long, so of the inputs that reach
+/// Whether a search runs this input past its known bug. Such a run takes several times as long, so of the inputs that reach
 /// no new state, only one in eight gets it.
 pub(crate) fn is_worth_it(input: &[u8], is_new: bool) -> bool {
     is_new || blake3::hash(input).as_bytes()[0].is_multiple_of(8)
 }
 
-/// If a run ended at a known cause, runs its case past that cause. Returns the violation of a local rule that follows, with a case
-/// that shows this violation without the list of known causes.
+/// If a run ended at a known bug, runs its case past that cause. Returns the violation of a local rule that follows, with a case
+/// that shows this violation without the list of known bugs.
 pub fn violation_behind(engine: &mut Engine, case: &Case, outcome: &Outcome, known: &Known) -> Option<(Case, Outcome)> {
     known.ends(outcome)?;
     let past = case_past(engine.system(), case, &Cause::of(outcome)?, known)?;

@@ -1,4 +1,4 @@
-//! What a single run has shown. The simulator's own verdict knows nothing of cut-off runs or of known causes.
+//! What a single run has shown. The simulator's own verdict knows nothing of cut-off runs or of known bugs.
 
 use sim::observers::cut_off::CutOff;
 use sim::{Mark, Verdict};
@@ -41,7 +41,7 @@ impl RunResult {
         }
     }
 
-    /// That of the last run of an engine, without known causes.
+    /// That of the last run of an engine, without known bugs.
     pub fn of_last_run(engine: &crate::systems::Engine, outcome: &Outcome) -> Self {
         RunResult::of(outcome, engine.cut_off(), &Known::default())
     }
@@ -62,7 +62,7 @@ impl RunResult {
         }
     }
 
-    /// Why the run was cut off, if a bug may hide behind that reason. One such run fails a search.
+    /// Why the run was not checked to its end, if a bug may hide behind that reason. One such run fails a search.
     pub fn failing_cut_off(&self) -> Option<&CutOff> {
         let RunResult::Undecided { cut_off, .. } = self else { return None };
         cut_off.as_ref().filter(|cut_off| cut_off.kind.fails())

@@ -98,11 +98,11 @@ pub struct Tally {
     pub vacuous: u64,
     /// How many broke an invariant.
     pub violated: u64,
-    /// How many ended at each known cause. They count as none of the above.
+    /// How many ended at each known bug. They count as none of the above.
     pub known: Counts,
     /// The first run that ended at each of these.
     pub first_known: BTreeMap<String, (Cause, FailedRun)>,
-    /// The seeds of the runs that broke an invariant [after a known cause](crate::execute::past_known).
+    /// The seeds of the runs that broke an invariant [after a known bug](crate::execute::past_known).
     pub behind_known: BTreeSet<u64>,
     /// How many runs reached the situation that the scenario tests, however they ended.
     pub reached_situation: u64,
@@ -378,7 +378,7 @@ impl fmt::Display for Tally {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         Rows::from(self).fmt(f)?;
         if let Some((mark, runs)) = self.missing.iter().max_by_key(|(_, runs)| **runs) {
-            write!(f, "; {} missed the mark {mark}", grouped(*runs))?;
+            write!(f, "; {} missed the coverage goal {mark}", grouped(*runs))?;
         }
         self.fates
             .never()

@@ -8,7 +8,7 @@ const SHARE_MAX: f64 = 0.05;
 /// The chance that a scenario with that share fails. A command with 100 scenarios fails by chance less than once in 1,000.
 const CHANCE_MAX: f64 = 1e-5;
 
-/// Whether so many vacuous runs show that more than one in 20 is vacuous: a one-sided binomial test.
+/// Whether so many vacuous runs show that more than one in 20 is inconclusive: a one-sided binomial test.
 pub fn is_too_many(vacuous: u64, runs: u64) -> bool {
     vacuous > runs / 20 && exceeds(SHARE_MAX, vacuous, runs)
 }

@@ -72,7 +72,7 @@ impl fmt::Display for Ended {
 pub struct Judged {
     /// How it ended.
     pub ended: Ended,
-    /// Whether it passed with all its marks, to its end, and without a violation beyond the promise.
+    /// Whether it passed with all its marks, to its end, and without a violation outside the fault model.
     pub is_clean: bool,
     /// The violation, if it ended at one.
     pub violation: Option<Violation>,

@@ -162,7 +162,7 @@ pub fn express(target: &Target, kmb: &Failure) -> Result<Vec<u8>, String> {
     Err(if nearest.config != case.config {
         "its cluster or workload is not that of the scenario, as in many a minimized file".to_string()
     } else if nearest.liars != case.liars || nearest.marks != case.marks {
-        "its liars or marks are not those of the scenario".to_string()
+        "its Byzantine replicas or coverage goals are not those of the scenario".to_string()
     } else {
         let differ = |(one, other): (&sim::Action, &sim::Action)| one != other;
         let index = nearest.actions.iter().zip(&case.actions).position(differ);

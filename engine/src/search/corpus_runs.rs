@@ -23,7 +23,7 @@ use crate::stored::known::Known;
 pub struct CorpusRuns {
     /// The coverage of each input. Named inputs are kept, and those of `causes`.
     pub weighed: Vec<Weighed>,
-    /// Whether each ended at a known cause.
+    /// Whether each ended at a known bug.
     pub known: Vec<bool>,
     /// The index of the first input of each cause that is not known.
     pub causes: BTreeMap<Cause, usize>,

@@ -88,7 +88,7 @@ pub fn scenarios(names: &[String], phase: Option<u8>) -> Result<Vec<Scenario>, E
 /// scenarios; other systems run a neutral scenario only if it is named.
 pub fn scenarios_of(system: &SystemEntry, names: &[String], phase: Option<u8>) -> Result<Vec<Scenario>, Error> {
     if let Some(phase) = phase.filter(|phase| *phase > PHASE_MAX) {
-        return Err(Error::usage(format!("there is no phase {phase}; phases go from 0 to {PHASE_MAX}")));
+        return Err(Error::usage(format!("there is no group {phase}; groups go from 0 to {PHASE_MAX}")));
     }
     let every = names.iter().any(|name| name == "all");
     for name in names.iter().filter(|name| *name != "all") {

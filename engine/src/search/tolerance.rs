@@ -1,4 +1,4 @@
-//! What a search tolerates: known causes, and the time and memory of a run.
+//! What a search tolerates: known bugs, and the time and memory of a run.
 
 use serde::{Deserialize, Serialize};
 

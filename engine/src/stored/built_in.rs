@@ -1,4 +1,4 @@
-//! The lists of known causes that vopr has for published systems, and the lists of projects that extend them.
+//! The lists of known bugs that vopr has for published systems, and the lists of projects that extend them.
 
 use serde::Deserialize;
 

@@ -58,7 +58,7 @@ impl Comparison {
             Comparison::Same => "reproduced: the same violation and the same digest",
             Comparison::OtherTrace => "reproduced: the same violation on another trace",
             Comparison::OtherViolation => "another violation than the one in the file",
-            Comparison::NoViolation => "fixed: the plan leads to no violation",
+            Comparison::NoViolation => "fixed: the test case leads to no violation",
             Comparison::New => "a violation",
             Comparison::StillNone => "no violation",
         }

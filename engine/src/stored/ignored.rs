@@ -68,7 +68,7 @@ pub fn stored(system: &SystemEntry, text: &str, place: &str) -> Result<String, E
         return Err(Error::usage(format!("`{named}` names no rule; give `invariant: rule`")));
     }
     if named::invariant(&named.rule) == crash::NAME && check(system, &named.rule).is_err() {
-        return Err(Error::usage("a crash always ends its run; put it into a list of known causes (--known)"));
+        return Err(Error::usage("a crash always ends its run; put it into a list of known bugs (--known)"));
     }
     named.warn_if_never_met(system, place);
     Ok(named.to_string())
@@ -107,7 +107,7 @@ pub(crate) fn from_toml<T: DeserializeOwned>(text: &str) -> Result<T, String> {
     })
 }
 
-/// Checks what an ignored violation and a known cause have in common.
+/// Checks what an ignored violation and a known bug have in common.
 pub(super) fn check_reason(rule: &str, reason: &str, expires: Option<Datetime>, today: Date) -> Result<(), String> {
     if reason.trim().is_empty() {
         return Err(format!("`{rule}` has no reason"));

@@ -1,6 +1,6 @@
-//! Known causes: bugs that are not fixed yet. A run ends at one as at any violation, but it is no failure.
+//! Known bugs: bugs that are not fixed yet. A run ends at one as at any violation, but it is no failure.
 //!
-//! A known cause changes no run, so neither a case nor a `.kmb` file says anything about it. That distinguishes it from an
+//! A known bug changes no run, so neither a case nor a `.kmb` file says anything about it. That distinguishes it from an
 //! [ignored](crate::stored::ignored) violation, after which the run goes on.
 
 use std::collections::BTreeMap;
@@ -34,7 +34,7 @@ use crate::stored::reworded;
 use crate::stored::stalls::{UNMARKED_STALL, is_unmarked_stall};
 use crate::systems::SystemEntry;
 
-/// The folder of a data directory that has a file for each known cause that was met.
+/// The folder of a data directory that has a file for each known bug that was met.
 const FOLDER: &str = "known";
 /// The share of equal letters from which an entry looks like a misspelling of a cause.
 const ALIKE: f64 = 0.85;
@@ -75,7 +75,7 @@ impl Written {
         if let Some(step) = &self.step {
             let step = named::stored_step(system.wording(), step.trim().trim_start_matches("on "))?;
             if let Some(other) = named.step.as_ref().filter(|other| **other != step) {
-                return Err(format!("`rule` ends with the step `{other}`, but `step` is `{step}`; keep one of them"));
+                return Err(format!("`rule` ends with the event `{other}`, but `step` is `{step}`; keep one of them"));
             }
             named.step = Some(step);
         }
@@ -83,7 +83,7 @@ impl Written {
     }
 }
 
-/// A known cause.
+/// A known bug.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KnownBug {
     /// An invariant, `invariant: rule`, or the [id](Cause::id) of a cause.
@@ -136,7 +136,7 @@ impl fmt::Display for KnownBug {
     }
 }
 
-/// The known causes of a system.
+/// The known bugs of a system.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Known {
     entries: Vec<KnownBug>,
@@ -156,7 +156,7 @@ impl Known {
             let known = Known::parse_on(system, built_in::list(system.name), today(), &|_, _| ());
             return known.map_err(|message| Error::usage(format!("{BUILT_IN}: {message}")));
         }
-        Known::parse(system, &files::read_toml(path, "a list of known causes")?, &format::path(path))
+        Known::parse(system, &files::read_toml(path, "a list of known bugs")?, &format::path(path))
     }
 
     /// Reads several files into one list.
@@ -170,7 +170,7 @@ impl Known {
 
     /// Reads the text of a file, and warns of entries that can never match. Errors and warnings begin with `name`.
     pub fn parse(system: &SystemEntry, text: &str, name: &str) -> Result<Self, Error> {
-        // Runs check the local rules after a known cause, and a test gets its system without `SystemEntry::find`.
+        // Runs check the local rules after a known bug, and a test gets its system without `SystemEntry::find`.
         system.check_local_rules()?;
         system.local_rules().iter().try_for_each(|rule| named::check_spelling(system, rule, "LOCAL_RULES"))?;
         let warn = |named: &Named, line| named.warn_if_never_met(system, &format!("{name}: line {line}"));
@@ -289,18 +289,18 @@ impl Known {
         if let Some(entry) = self.find(cause).filter(|entry| self.remedy(entry).is_some()) {
             let reason = format::printable(&entry.reason);
             tell(&format!(
-                "note: a failure looks like a known bug ({reason}), but persists with its remedy, so it is new"
+                "note: a failure looks like a known bug ({reason}), but persists with its workaround, so it is new"
             ));
         } else if let Some(entry) =
             self.entries.iter().find(|entry| entry.covers(cause)).filter(|_| !self.covers(cause))
         {
-            tell(&format::printable(&format!("note: the known cause `{entry}` does not apply: {UNMARKED_STALL}")));
+            tell(&format::printable(&format!("note: the known bug `{entry}` does not apply: {UNMARKED_STALL}")));
         } else if let Some(needs) = self.needs_of(cause).next().filter(|_| !self.covers(cause)) {
             tell(&format::printable(&format!(
                 "note: `{cause}` is new, since the known bug with this rule shows on {needs}"
             )));
         } else if let Some(entry) = self.resembling(cause) {
-            let note = format!("note: the known cause `{entry}` does not match `{cause}`; is it misspelt?");
+            let note = format!("note: the known bug `{entry}` does not match `{cause}`; is it misspelt?");
             tell(&format::printable(&note));
         }
     }
@@ -315,7 +315,7 @@ impl Known {
         self.entries.iter().find(resembles).filter(|_| !self.covers(cause))
     }
 
-    /// The known cause at which a run ended, if it did. A run that broke a known rule beyond the promise went on broken, so
+    /// The known bug at which a run ended, if it did. A run that broke a known rule outside the fault model went on broken, so
     /// what it ends at counts for that rule.
     pub fn ends(&self, outcome: &Outcome) -> Option<&KnownBug> {
         let cause = Cause::of(outcome).filter(|cause| !is_unmarked_stall(&cause.invariant, &cause.rule))?;
@@ -334,7 +334,7 @@ impl Known {
         self.entries.iter().find(|entry| ids.contains(&entry.rule))
     }
 
-    /// Whether a run ended at a known cause, or went on broken after one. A search gains little from either.
+    /// Whether a run ended at a known bug, or went on broken after one. A search gains little from either.
     pub fn is_met_by(&self, outcome: &Outcome) -> bool {
         self.ends(outcome).or_else(|| self.beyond_the_promise(outcome)).is_some()
     }
@@ -459,7 +459,7 @@ mod tests {
         let of = |rest: &str| read(&format!("# one\n\n[[known]]\nrule = 'liveness'\n{rest}\n")).unwrap_err();
         assert_eq!(
             of("reason = 'x'\nstep = 'Prepare when normal'"),
-            "line 3: there is no step `Prepare when normal`; did you mean `Prepare while normal`?"
+            "line 3: there is no event `Prepare when normal`; did you mean `Prepare while normal`?"
         );
         assert!(of("reason = 'x'\nexpires = 2027-03-01").starts_with("line 3: `liveness` expired on 2027-03-01 (x)"));
         assert!(of("reason = ''").contains("has no reason") && of("reason = 'x'\nsteps = 1").starts_with("line 6"));

@@ -1,4 +1,4 @@
-//! A cause as a user names it in a list of known causes, `--ignore` or `--stop-on`. Users paste it from a report, so it may be in
+//! A cause as a user names it in a list of known bugs, `--ignore` or `--stop-on`. Users paste it from a report, so it may be in
 //! the system's terms, and have the words of that report around it.
 
 use std::collections::BTreeSet;
@@ -97,10 +97,12 @@ impl Named {
             return stored_step(system.wording(), step).err();
         }
         if Needs::in_step(self.step.as_deref()).is_some() {
-            return (!system.is_described()).then(|| "only the causes of servers name faults; remove the step".into());
+            return (!system.is_described())
+                .then(|| "only the signatures of servers name faults; remove `step`".into());
         }
         let has_steps = !is_in_own_words(invariant) && (!is_absence(invariant) || invariant == "liveness");
-        (self.step.is_some() && !has_steps).then(|| format!("the causes of `{invariant}` have no step; remove it"))
+        (self.step.is_some() && !has_steps)
+            .then(|| format!("the signatures of `{invariant}` have no `step`; remove it"))
     }
 
     /// Prints a warning, once, if no run can end at such a cause. `place` is where the user wrote it.
@@ -197,7 +199,7 @@ pub(super) fn stored_step(wording: Wording, step: &str) -> Result<String, String
     let shown: Vec<_> = steps.iter().map(|step| wording.text(step)).collect();
     let shown = shown.iter().map(String::as_str).chain(Needs::KINDS.map(|(_, words)| words));
     let next = error::suggestion(step, shown, "`known add` writes it for a failure file");
-    Err(format!("there is no step `{}`; {next}", format::printable(step)))
+    Err(format!("there is no event `{}`; {next}", format::printable(step)))
 }
 
 /// The name with which a cause begins.

@@ -1,4 +1,4 @@
-//! The remedy of a known cause: what removes its bug. Many bugs have one symptom, so a failure that persists with the
+//! The remedy of a known bug: what removes its bug. Many bugs have one symptom, so a failure that persists with the
 //! remedy is another bug.
 
 use std::collections::BTreeMap;

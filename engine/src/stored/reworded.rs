@@ -22,7 +22,7 @@ pub(super) fn names(entry: &str, cause: &Cause) -> bool {
         let program = std::env::current_exe().and_then(std::fs::read).unwrap_or_default();
         let is_reworded = has_replaced(&String::from_utf8_lossy(&program), entry, messages);
         if is_reworded {
-            tell(&format::printable(&format!("note: the known cause `{entry}` now reads `{panic}`; update its entry")));
+            tell(&format::printable(&format!("note: the known bug `{entry}` now reads `{panic}`; update its entry")));
         }
         is_reworded
     })

@@ -1,4 +1,4 @@
-//! The stalls that no list of known causes can excuse.
+//! The stalls that no list of known bugs can excuse.
 //!
 //! Almost any bug can stall a cluster, and the broken rule says only what the clients missed. So a stall counts as a known
 //! bug only if the run has the wrong step of such a bug, which gives the stall its diagnosis.
@@ -6,7 +6,7 @@
 use sim::invariants::{diagnosis, is_absence};
 
 /// What to tell a user who has listed such a stall, or wants to.
-pub const UNMARKED_STALL: &str = "a stall counts as known only if it has a diagnosis; call `properties::suspect` at the \
+pub const UNMARKED_STALL: &str = "a liveness failure counts as known only if it has a diagnosis; call `properties::suspect` at the \
                                   wrong step of its bug, or stop checking its rule with --ignore";
 
 /// The rules of `liveness` and `availability` that name the step which a replica left out.

@@ -11,7 +11,7 @@ use crate::base::format;
 
 /// A line of a recorded run.
 pub struct RunLine<'a> {
-    /// The virtual time.
+    /// The simulated time.
     pub at: Time,
     /// The number of the event.
     pub event: u64,

@@ -219,7 +219,7 @@ impl SystemEntry {
         ![tenant_isolation::NAME, mvcc_visibility::NAME].contains(&invariant) || self.clients().is_none()
     }
 
-    /// The rules that runs still check after a known cause, see [`System::LOCAL_RULES`]; in the words of stored files.
+    /// The rules that runs still check after a known bug, see [`System::LOCAL_RULES`]; in the words of stored files.
     pub fn local_rules(&self) -> Vec<String> {
         self.local_rules.iter().map(|rule| self.wording().stored_rule(rule)).collect()
     }

@@ -330,7 +330,7 @@ impl Engine {
         self.runner.checks()
     }
 
-    /// The properties of the system that the last run came to.
+    /// The assertions of the system that the last run came to.
     pub fn properties(&self) -> &[Met] {
         self.runner.properties()
     }

@@ -146,7 +146,7 @@ impl Wording {
         if let Some((rule, step)) = text.rsplit_once(", on ").filter(|(_, step)| is_step(step)) {
             return format!("{}, on {}", self.of(invariant, rule), self.text(step));
         }
-        // Lists of known causes have a diagnosis as it is shown.
+        // Lists of known bugs have a diagnosis as it is shown.
         let (own, diagnosis) = text.split_at(diagnosis::split(text).0.len());
         if is_worded_here(invariant) { self.text(own) + diagnosis } else { self.without_status(text).to_string() }
     }

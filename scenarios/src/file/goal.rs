@@ -28,7 +28,7 @@ fn add(goal: &mut Goal, condition: &str) -> Result<(), String> {
     let (name, bound) = condition.split_once('>').map_or((condition, None), |(name, it)| (name.trim(), Some(it)));
     let is_name = name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"_(), ".contains(&byte));
     match (name.bytes().next().filter(|_| is_name), bound) {
-        (Some(b'A'..=b'Z'), None) => goal.marks.push(variant(name, "mark such as Injected(Crash, 2)")?),
+        (Some(b'A'..=b'Z'), None) => goal.marks.push(variant(name, "coverage goal such as Injected(Crash, 2)")?),
         (Some(b'A'..=b'Z'), Some(bound)) => {
             goal.triggers.push((variant(name, "trigger such as Sent(Prepare)")?, least(bound)?));
         }

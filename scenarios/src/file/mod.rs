@@ -147,7 +147,7 @@ impl Scenario {
             wrong(error.span().map_or(0, |span| span.start), error.message().trim().replace('\n', " "))
         })?;
         if file.phase.get_ref() > &PHASE_MAX {
-            return Err(wrong(file.phase.span().start, format!("phases go from 0 to {PHASE_MAX}")));
+            return Err(wrong(file.phase.span().start, format!("groups go from 0 to {PHASE_MAX}")));
         }
         let (config, given) = file.config(nodes).map_err(|(at, message)| wrong(at, message))?;
         let script = match &file.script {

@@ -152,8 +152,8 @@ pub(crate) const SCENARIOS: &[Entry] = &[
     },
     Entry {
         name: "combined",
-        description: "Every family of faults at once, and a liar among five replicas, or checkpoints, or a change of the membership.",
-        faults: "all: network, disks, crashes, clocks, clients, lies",
+        description: "Every family of faults at once, and a Byzantine replica among five replicas, or checkpoints, or a change of the membership.",
+        faults: "all: network, disks, crashes, clocks, clients, Byzantine mutations",
         invariants: &[
             "vsr_agreement",
             "vsr_prefix_property",

@@ -23,8 +23,8 @@ pub(crate) const PHASE: u8 = 11;
 pub(crate) const SCENARIOS: &[Entry] = &[
     Entry {
         name: "derived_lies",
-        description: "The liar changes any field of any message, in the ways that its type allows.",
-        faults: "derived lies; a liar that falls behind; deposed primaries",
+        description: "The Byzantine replica changes any field of any message, in the ways that its type allows.",
+        faults: "derived mutations; a Byzantine replica that falls behind; deposed primaries",
         invariants: &["no_panic", "resource_limits"],
         config: byzantine_config,
         palette: Palette::faults(FAULTS.split_at(2).1),
@@ -33,7 +33,7 @@ pub(crate) const SCENARIOS: &[Entry] = &[
     },
     Entry {
         name: "bft_equivocation",
-        description: "The liar signs other proposals and votes for some validators than for the rest.",
+        description: "The Byzantine replica signs other proposals and votes for some validators than for the rest.",
         faults: "two proposals or votes in one round",
         invariants: &["decision", "accountability"],
         config: || config(4, 1),
@@ -43,7 +43,7 @@ pub(crate) const SCENARIOS: &[Entry] = &[
     },
     Entry {
         name: "bft_twins",
-        description: "The liar runs twice, and the network is split anew round by round.",
+        description: "The Byzantine replica runs twice, and the network is split anew round by round.",
         faults: "twins; partitions",
         invariants: &["decision", "locking", "certificate"],
         config: || config(4, 1),
@@ -53,7 +53,7 @@ pub(crate) const SCENARIOS: &[Entry] = &[
     },
     Entry {
         name: "bft_amnesia",
-        description: "Some validators lock a value that is not decided, and the liar forgets its own lock.",
+        description: "Some validators lock a value that is not decided, and the Byzantine replica forgets its own lock.",
         faults: "amnesia; votes that reach only some",
         invariants: &["locking", "decision", "progress"],
         config: || config(4, 1),
@@ -63,7 +63,7 @@ pub(crate) const SCENARIOS: &[Entry] = &[
     },
     Entry {
         name: "bft_withheld_proposals",
-        description: "The liar's proposals and votes reach some validators late, and others never.",
+        description: "The Byzantine replica's proposals and votes reach some validators late, and others never.",
         faults: "withheld and late messages; a deposed proposer",
         invariants: &["progress", "locking"],
         config: || config(4, 1),
@@ -73,8 +73,8 @@ pub(crate) const SCENARIOS: &[Entry] = &[
     },
     Entry {
         name: "bft_collusion",
-        description: "Two liars among seven validators agree on what they tell each side.",
-        faults: "two pairs of twins, or the same lies of both",
+        description: "Two Byzantine replicas among seven validators agree on what they tell each side.",
+        faults: "two pairs of twins, or the same mutations of both",
         invariants: &["decision", "certificate"],
         config: || config(7, 2),
         palette: Palette::faults(FAULTS),
@@ -83,8 +83,8 @@ pub(crate) const SCENARIOS: &[Entry] = &[
     },
     Entry {
         name: "bft_false_certificates",
-        description: "Validators fall behind, and the liar sends them certificates with too few or false votes.",
-        faults: "derived lies in certificates; isolated validators",
+        description: "Validators fall behind, and the Byzantine replica sends them certificates with too few or false votes.",
+        faults: "derived mutations in certificates; isolated validators",
         invariants: &["certificate"],
         config: || config(4, 1),
         palette: Palette::faults(FAULTS),
@@ -93,7 +93,7 @@ pub(crate) const SCENARIOS: &[Entry] = &[
     },
     Entry {
         name: "bft_torn_log",
-        description: "Validators crash as they sign, while the liar equivocates.",
+        description: "Validators crash as they sign, while the Byzantine replica equivocates.",
         faults: "crashes with unsynced writes, also within an event",
         invariants: &["double_signing", "locking"],
         config: || config(4, 1),
@@ -103,7 +103,7 @@ pub(crate) const SCENARIOS: &[Entry] = &[
     },
     Entry {
         name: "bft_flood",
-        description: "The liar floods a validator with votes for a height or a round that is far ahead.",
+        description: "The Byzantine replica floods a validator with votes for a height or a round that is far ahead.",
         faults: "hundreds of copies of false votes",
         invariants: &["property", "progress"],
         config: || config(4, 1),
@@ -123,7 +123,7 @@ pub(crate) const SCENARIOS: &[Entry] = &[
     },
     Entry {
         name: FORK,
-        description: "Three liars among seven validators fork the chain. That is beyond the promise, but has to convict them.",
+        description: "Three Byzantine replicas among seven validators fork the chain. That is outside the fault model, but has to convict them.",
         faults: "three pairs of twins; one partition",
         invariants: &["accountability"],
         config: || config(7, 3),

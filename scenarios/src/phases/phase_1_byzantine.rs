@@ -23,7 +23,7 @@ use RejectReason::{BadCommand, BadLength, BadMetadata, BadRange, CommitPastLog, 
 pub(crate) const SCENARIOS: &[Entry] = &[
     Entry {
         name: "byzantine_view_change_merge",
-        description: "After entries are committed, the liar takes part in a view change and puts other entries into the log from which the new view starts.",
+        description: "After entries are committed, the Byzantine replica takes part in a view change and puts other entries into the log from which the new view starts.",
         faults: "forged and shortened logs in StartView and DoViewChange; deposed primaries",
         invariants: &["vsr_agreement", "durability"],
         config: byzantine_config,
@@ -33,7 +33,7 @@ pub(crate) const SCENARIOS: &[Entry] = &[
     },
     Entry {
         name: "byzantine_commit_desync",
-        description: "The liar starts a view with a commit number past the end of the log that it sends.",
+        description: "The Byzantine replica starts a view with a commit number past the end of the log that it sends.",
         faults: "StartView whose commit number and log disagree; deposed primaries",
         invariants: &["vsr_prefix_property"],
         config: byzantine_config,
@@ -43,7 +43,7 @@ pub(crate) const SCENARIOS: &[Entry] = &[
     },
     Entry {
         name: "byzantine_inflated_commit",
-        description: "The liar votes for a new view with a commit number that is too high.",
+        description: "The Byzantine replica votes for a new view with a commit number that is too high.",
         faults: "DoViewChange with too high a commit number; deposed primaries",
         invariants: &["vsr_prefix_property"],
         config: byzantine_config,
@@ -53,7 +53,7 @@ pub(crate) const SCENARIOS: &[Entry] = &[
     },
     Entry {
         name: "byzantine_invalid_metadata",
-        description: "The liar is the primary and sends entries with an impossible view, op or commit number.",
+        description: "The Byzantine replica is the primary and sends entries with an impossible view, op or commit number.",
         faults: "Prepare with false numbers; deposed primaries",
         invariants: &["log_consistency", "hash_chain"],
         config: byzantine_config,
@@ -63,7 +63,7 @@ pub(crate) const SCENARIOS: &[Entry] = &[
     },
     Entry {
         name: "byzantine_malicious_view_change",
-        description: "Two liars among seven replicas vote with the same false log, which they declare to be the newest one, so that the new view loses entries.",
+        description: "Two Byzantine replicas among seven replicas vote with the same false log, which they declare to be the newest one, so that the new view loses entries.",
         faults: "DoViewChanges that agree on a false log and too high a last normal view; deposed primaries",
         invariants: &["vsr_view_change_safety", "durability"],
         config: collusion_config,
@@ -73,7 +73,7 @@ pub(crate) const SCENARIOS: &[Entry] = &[
     },
     Entry {
         name: "byzantine_leader_race",
-        description: "The liar starts views that it does not lead, or no longer leads, and as the primary it sends different entries to different replicas.",
+        description: "The Byzantine replica starts views that it does not lead, or no longer leads, and as the primary it sends different entries to different replicas.",
         faults: "StartView and StartViewChange replayed, with foreign senders, wrong signatures and other views; two entries for one position; \
                  messages that come twice; deposed primaries",
         invariants: &["vsr_agreement", "view_monotonic"],
@@ -84,7 +84,7 @@ pub(crate) const SCENARIOS: &[Entry] = &[
     },
     Entry {
         name: "byzantine_dvc_tail_length_mismatch",
-        description: "The liar votes with a log whose length differs from the length stated in the same message.",
+        description: "The Byzantine replica votes with a log whose length differs from the length stated in the same message.",
         faults: "DoViewChange whose stated length does not fit; deposed primaries",
         invariants: &["log_consistency"],
         config: byzantine_config,
@@ -94,7 +94,7 @@ pub(crate) const SCENARIOS: &[Entry] = &[
     },
     Entry {
         name: "byzantine_dvc_identical_claims",
-        description: "The liar votes with the same numbers as a correct replica, but with a different log.",
+        description: "The Byzantine replica votes with the same numbers as a correct replica, but with a different log.",
         faults: "DoViewChange with a forged log; deposed primaries",
         invariants: &["vsr_view_change_safety", "vsr_agreement"],
         config: byzantine_config,
@@ -104,7 +104,7 @@ pub(crate) const SCENARIOS: &[Entry] = &[
     },
     Entry {
         name: "byzantine_oversized_start_view",
-        description: "The liar sends oversized view change messages, to exhaust the memory of the other replicas.",
+        description: "The Byzantine replica sends oversized view change messages, to exhaust the memory of the other replicas.",
         faults: "StartView and DoViewChange with huge logs or lengths; deposed primaries",
         invariants: &["resource_limits", "no_panic"],
         config: byzantine_config,
@@ -114,8 +114,8 @@ pub(crate) const SCENARIOS: &[Entry] = &[
     },
     Entry {
         name: "byzantine_invalid_repair_range",
-        description: "The liar asks for missing entries with ranges that are empty, unlimited or reversed.",
-        faults: "RequestRepair with invalid ranges, false Repairs; loss, and a liar that repeatedly falls behind",
+        description: "The Byzantine replica asks for missing entries with ranges that are empty, unlimited or reversed.",
+        faults: "RequestRepair with invalid ranges, false Repairs; loss, and a Byzantine replica that repeatedly falls behind",
         invariants: &["no_panic", "resource_limits"],
         config: repair_config,
         palette: palette(REPAIR),
@@ -124,7 +124,7 @@ pub(crate) const SCENARIOS: &[Entry] = &[
     },
     Entry {
         name: "byzantine_invalid_kernel_command",
-        description: "The liar is the primary and sends malformed or invalid commands.",
+        description: "The Byzantine replica is the primary and sends malformed or invalid commands.",
         faults: "Prepare with damaged commands; deposed primaries",
         invariants: &["kernel_command_validation", "log_consistency", "no_panic"],
         config: byzantine_config,

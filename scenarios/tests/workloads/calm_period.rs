@@ -59,7 +59,7 @@ impl<const IS_CORRECT: bool> System for Node<IS_CORRECT> {
     }
 }
 
-/// The broken invariant, or why the run was cut off.
+/// The broken invariant, or why the run was not checked to its end.
 fn broken<S: System>(what: ActionKind) -> Option<&'static str> {
     let baseline = Scenario::all().find(|scenario| scenario.name == "baseline").unwrap();
     let mut case = baseline.of_system::<S>().random_case(S::NAME, &[], 1);

@@ -180,7 +180,7 @@ impl Servers {
         }
         let repetition = dry_run::repetition(self.site.cluster).filter(|it| it.checks > 0 && !it.has_broken_check);
         if repetition.is_none() && !has_held(0) {
-            self.remark("the driver stated no check after the faults; let it check its data after the last step");
+            self.remark("the driver stated no check after the faults; let it check its data after the last operation");
         }
         repetition.map(|it| it.depth.min(most)).filter(|depth| !has_held(*depth))
     }

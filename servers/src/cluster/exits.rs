@@ -150,7 +150,7 @@ impl Servers {
         }
     }
 
-    /// As a diagnosis, the function leaves the rule as stored failures and lists of known causes have it.
+    /// As a diagnosis, the function leaves the rule as stored failures and lists of known bugs have it.
     fn report_ending(&self, env: &mut World<'_>, (mut rule, seen): (&'static str, String), function: Option<String>) {
         self.site.run().sanitizer_reports.remove(&self.id);
         let has_diagnosis = diagnosis::split(rule).1.is_some();

@@ -73,7 +73,7 @@ pub(super) fn words_of_exit(
     // A process does not announce a signal such as `SIGSEGV`, so an error before that is chance.
     let is_deliberate = matches!(ended.how, Exit::Own(Ending::Exited(_) | Ending::Signaled(libc::SIGABRT)));
     match (ended.printed.logged_error(now).filter(|_| is_deliberate), ended.printed.last_line()) {
-        // As a diagnosis, the error leaves the rule as lists of known causes have it.
+        // As a diagnosis, the error leaves the rule as lists of known bugs have it.
         (Some(logged), _) => {
             let rule = format!("{rule}; {}: {}", diagnosis::NAME, rule_of(logged).trim_end());
             (Name::new(&rule).as_str(), format!("{seen} after `{logged}`"))
@@ -158,7 +158,7 @@ pub(super) struct FinalCheck(bool);
 
 impl Invariant for FinalCheck {
     const NAME: &'static str = final_check::INVARIANT;
-    const SENTENCE: &'static str = "Final check: the command `final` succeeds after the faults and the calm period.";
+    const SENTENCE: &'static str = "Final check: the command `final` succeeds after the faults and quiescence.";
     const INTERESTS: u128 = kinds::CUSTOM;
 
     fn reset(&mut self, _: &Config, _: ReplicaSet) {

@@ -204,7 +204,7 @@ impl Servers {
     fn rewind(&mut self, env: &mut World<'_>, now: Time) {
         let span = self.site.run().backups.span();
         let kept = if span.is_some() { "the writes that were acknowledged before the backup" } else { "no write" };
-        self.print(env, &format!("vopr: from here on, the cluster owes {kept}"));
+        self.print(env, &format!("vopr: from here on, the cluster guarantees {kept}"));
         self.site.run().leader = Leader::default();
         report_rewind(env);
         rewind_history(env, span.unwrap_or([0, now]));

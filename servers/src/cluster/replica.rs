@@ -116,7 +116,7 @@ pub struct Servers {
     pub(super) is_reported_down: bool,
     /// Whether it has noticed that the faults have ended.
     pub(super) has_noticed_heal: bool,
-    /// Whether its server has ended after its last step.
+    /// Whether its server has ended after its last operation.
     pub(super) has_finished: bool,
     pub(super) driver: DriverWatch,
     /// How often in a row it has spun since the faults ended.

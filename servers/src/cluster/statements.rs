@@ -148,7 +148,7 @@ impl Statement {
     /// returned instead, with whether they were reached.
     pub(super) fn report(&self, cluster: &Cluster) -> Result<Option<(&'static Property, bool)>, String> {
         let property =
-            known(self.kind, &self.message).ok_or(format!("there are more than {PROPERTIES_MAX} properties"))?;
+            known(self.kind, &self.message).ok_or(format!("there are more than {PROPERTIES_MAX} assertions"))?;
         let is_canary = self.kind == Kind::Reachable && self.message.starts_with(CANARY);
         let Some(value) = self.value.filter(|_| !is_canary) else {
             return Ok(Some((property, self.value.is_some())));

@@ -65,7 +65,7 @@ impl Servers {
     pub(super) fn has_finished_steps(&mut self, env: &mut World<'_>, ended: &Ended) -> bool {
         let has_finished = ended.steps.has_seen_end && ended.has_succeeded();
         if has_finished {
-            self.print(env, "vopr: the process has ended after its last step");
+            self.print(env, "vopr: the process has ended after its last operation");
             let lacks_checks = !self.is_of_driver() && faults_so_far(env) > 0 && self.lacks_usual_checks();
             let steps = &mut self.site.recovery().checks.steps;
             steps.unchecked = steps.unchecked.or(ReplicaSet(u8::from(lacks_checks) << self.id.0));

@@ -31,7 +31,7 @@ fn damaged(error: impl std::fmt::Display) -> String {
     format!("its tables are damaged ({error})")
 }
 
-/// The error completes the sentence "the program has no function sites, since".
+/// The error completes the sentence "the program has no injection points in functions, since".
 pub(super) fn read(file: File, program: &str) -> Result<Code, String> {
     let file = &ReadCache::new(file);
     let elf = Elf::parse(file)?;

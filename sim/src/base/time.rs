@@ -1,13 +1,13 @@
 //! Virtual time: nanoseconds since the start of a run. Nothing inside a run ever reads another clock.
 
-/// A point in virtual time, or a span of it, in nanoseconds.
+/// A point in simulated time, or a span of it, in nanoseconds.
 pub type Time = u64;
 
-/// One microsecond of virtual time.
+/// One microsecond of simulated time.
 pub const MICROSECOND: Time = 1_000;
-/// One millisecond of virtual time.
+/// One millisecond of simulated time.
 pub const MILLISECOND: Time = 1_000_000;
-/// One second of virtual time.
+/// One second of simulated time.
 pub const SECOND: Time = 1_000_000_000;
 
 /// The time that `bytes` take at a bandwidth in bytes per second; no time if there is no limit, which is 0.

@@ -3,7 +3,7 @@
 use crate::base::ids::ReplicaSet;
 use crate::base::time::{MICROSECOND, MILLISECOND, SECOND, Time};
 
-/// A span of virtual time, with its unit.
+/// A span of simulated time, with its unit.
 pub fn time(time: Time) -> String {
     let (unit, name) = match time {
         SECOND.. => (SECOND, "s"),

@@ -317,7 +317,7 @@ impl Config {
         }
         if byzantine > 0 && members < replicas {
             return Err(format!(
-                "{members} of {replicas} replicas are members; with liars, all replicas have to be members"
+                "{members} of {replicas} replicas are members; with Byzantine replicas, all replicas have to be members"
             ));
         }
         within("pipeline_max", self.cluster.pipeline_max.into(), 1, 1024)?;

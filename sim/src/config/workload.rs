@@ -137,7 +137,7 @@ impl Request {
                 let (json, name) = (String::from_utf8_lossy(self.json()), std::any::type_name::<T>());
                 // Only the first line names the cause, so all damaged requests share one.
                 panic!(
-                    "a request does not fit its type; after a lie, use `try_operation`\n`{json}` is no {name}: {error}"
+                    "a request does not fit its type; after a Byzantine mutation, use `try_operation`\n`{json}` is no {name}: {error}"
                 )
             }
         }

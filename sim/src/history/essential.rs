@@ -7,7 +7,7 @@ use super::budget::Budget;
 use super::linearizable::{Item, search};
 use super::{Call, Model, Verdict, Witness};
 
-/// The rule of linearizability. Lists of known causes have these words.
+/// The rule of linearizability. Lists of known bugs have these words.
 pub(crate) const NO_ORDER: &str = "no order explains the answers";
 
 /// Explaining a violation may take this fraction of a history's patience, and one search this fraction of what is left.

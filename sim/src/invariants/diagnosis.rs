@@ -1,7 +1,7 @@
 //! A diagnosis names what is behind a violation. It follows the rule: `requests are not answered; diagnosis: …`.
 //!
 //! The rule that a run breaks is often only a symptom. One bug that stalls a cluster breaks any of a dozen rules, and a dozen bugs break
-//! the same one. An entry `diagnosis: …` in a list of known causes covers one bug under all of its symptoms, and no other bug with
+//! the same one. An entry `diagnosis: …` in a list of known bugs covers one bug under all of its symptoms, and no other bug with
 //! those symptoms. A diagnosis changes neither the trace of a run nor whether the run fails. It has three sources:
 //!
 //! 1. A broken property with a detail named `duty` has that duty as its diagnosis.

@@ -1,4 +1,4 @@
-//! The guarantees of a run: which invariants are enforced, and which violations are beyond the promise.
+//! The guarantees of a run: which invariants are enforced, and which violations are outside the fault model.
 //!
 //! With n members, replication quorum r and view-change quorum v (if the membership changes, there are no liars, and
 //! the majorities of the later memberships overlap):
@@ -55,7 +55,7 @@ pub fn guaranteed(cluster: &Cluster, liars: u32, equivocated: bool, damaged_beyo
     Guarantees { safety, liveness: safety && honest >= replication.max(view_change) }
 }
 
-/// Whether a violation of the invariant with this name is a failure of the run. Otherwise it is beyond the promise.
+/// Whether a violation of the invariant with this name is a failure of the run. Otherwise it is outside the fault model.
 pub fn enforced(name: &str, guaranteed: Guarantees) -> bool {
     match name {
         no_panic::NAME

@@ -2,7 +2,7 @@
 //! kinds of observations in its `INTERESTS`.
 //!
 //! Only correct replicas and clients are checked, never the state of a liar. Checks continue after a violation, since
-//! it may be beyond the promise in this run. If one observation breaks several invariants, the first in `invariants!`
+//! it may be outside the fault model in this run. If one observation breaks several invariants, the first in `invariants!`
 //! is reported. So a more specific invariant precedes a more general one.
 
 pub mod bft;
@@ -169,7 +169,8 @@ pub const NAMES: &[&str] = &{
 
 /// The description of an invariant in one sentence.
 pub fn sentence(invariant: &str) -> Option<&'static str> {
-    let hardening = (guarantees::HARDENING, "Hardening: no lie makes a correct replica panic or go on without end.");
+    let hardening =
+        (guarantees::HARDENING, "Hardening: no Byzantine message makes a correct replica panic or go on without end.");
     let mut all = JUDGED
         .iter()
         .map(|judged| (judged.name, judged.sentence))

@@ -44,8 +44,8 @@ impl CutOffKind {
     fn names(self) -> (&'static str, &'static str) {
         match self {
             CutOffKind::NotSimulated => ("not_simulated", "the system did something that is not simulated"),
-            CutOffKind::LiarPanicked => ("liar_panicked", "a lying replica panicked"),
-            CutOffKind::ImpossibleLie => ("impossible_lie", "a lie named a node outside the cluster"),
+            CutOffKind::LiarPanicked => ("liar_panicked", "a Byzantine replica panicked"),
+            CutOffKind::ImpossibleLie => ("impossible_lie", "a Byzantine message named a node outside the cluster"),
             CutOffKind::IgnoredPanic => ("ignored_panic", "a replica panicked, and that violation is ignored"),
             CutOffKind::IgnoredRunaway => {
                 ("ignored_runaway", "there were too many events, and that violation is ignored")
@@ -57,9 +57,10 @@ impl CutOffKind {
             CutOffKind::Unfinished => ("unfinished", "the run had not ended when the campaign did"),
             CutOffKind::Delayed => ("delayed", "a delay outlasted `heal_max`; shorten the delay, or raise `heal_max`"),
             CutOffKind::Unclear => ("unclear", "it is unclear whether the system has recovered"),
-            CutOffKind::Unconfirmed => {
-                ("unconfirmed", "the system stalled, and the campaign ended before a longer run could confirm that")
-            }
+            CutOffKind::Unconfirmed => (
+                "unconfirmed",
+                "the system stopped making progress, and the campaign ended before a longer run could confirm that",
+            ),
         }
     }
 

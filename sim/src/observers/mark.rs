@@ -41,7 +41,7 @@ pub enum Mark {
     Retried,
     /// Requests of at least this many tenants were executed.
     Tenants(u32),
-    /// At least this much virtual time passed, in seconds.
+    /// At least this much simulated time passed, in seconds.
     VirtualSeconds(u32),
     /// A correct replica asked for missing entries.
     RepairRequested,

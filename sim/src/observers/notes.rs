@@ -10,7 +10,7 @@ use crate::base::time::Time;
 pub struct Note {
     /// How many observations were recorded before.
     pub place: usize,
-    /// The virtual time.
+    /// The simulated time.
     pub at: Time,
     /// During which event.
     pub event: u64,

@@ -1,4 +1,4 @@
-//! The service that the clients get, in virtual time: requests answered per second, how long an answer takes, and the
+//! The service that the clients get, in simulated time: requests answered per second, how long an answer takes, and the
 //! longest outage. It judges nothing, and is not part of the digest.
 
 use serde::{Deserialize, Serialize};
@@ -68,7 +68,7 @@ impl Times {
 pub struct Service {
     /// The number of answered requests, without registrations.
     pub answered: u64,
-    /// The virtual time until the last answer, over all runs.
+    /// The simulated time until the last answer, over all runs.
     pub busy: Time,
     /// How long each request waited for its answer.
     pub latencies: Times,
@@ -77,7 +77,7 @@ pub struct Service {
 }
 
 impl Service {
-    /// Answered requests per second of virtual time.
+    /// Answered requests per second of simulated time.
     pub fn rate(&self) -> u64 {
         self.answered * SECOND / self.busy.max(1)
     }

@@ -35,7 +35,7 @@ fn first() -> u8 {
 fn delay<'de, D: Deserializer<'de>>(from: D) -> Result<Time, D::Error> {
     match Time::deserialize(from)? / MICROSECOND {
         microseconds @ ..=MICROSECONDS_MAX => Ok(microseconds * MICROSECOND),
-        _ => Err(D::Error::custom("the delay after a site is more than 16 s")),
+        _ => Err(D::Error::custom("the delay after an injection point is more than 16 s")),
     }
 }
 

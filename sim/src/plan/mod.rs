@@ -1,4 +1,4 @@
-//! The plan, which a fuzzer writes: a list of actions. An action is *when* and *what*.
+//! The fault schedule, which a fuzzer writes: a list of actions. An action is *when* and *what*.
 //!
 //! `plan/codec.rs` converts bytes to plans and back; a scenario adds a plan to its own faults.
 
@@ -104,7 +104,7 @@ impl Action {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub enum When {
-    /// At this virtual time.
+    /// At this simulated time.
     At(Time),
     /// After the n-th observation that satisfies a trigger.
     After {

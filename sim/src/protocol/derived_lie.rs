@@ -181,7 +181,7 @@ impl fmt::Display for DerivedLie {
         match self.way {
             Way::Withhold => write!(f, "withhold {messages}"),
             Way::Delay => write!(f, "send {messages} {}/8 of a timeout late", self.amount),
-            _ => write!(f, "lie in {messages}: {way} ({}) `{}`", self.amount, String::from(self.field)),
+            _ => write!(f, "mutate {messages}: {way} ({}) `{}`", self.amount, String::from(self.field)),
         }
     }
 }

@@ -150,7 +150,7 @@ impl fmt::Display for Lie {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let to = self.to.map_or(String::new(), |to| format!(" to {to}"));
         let [how, field] = [format!("{:?}", self.how), format!("{:?}", self.field)].map(|name| spaced(&name));
-        write!(f, "lie in {} {:?} message(s){to}: {how} {field} by {}", self.count, self.kind, self.amount)
+        write!(f, "mutate {} {:?} message(s){to}: {how} {field} by {}", self.count, self.kind, self.amount)
     }
 }
 

@@ -639,7 +639,7 @@ impl Who {
 /// An observation with its time, event and subject.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Seen {
-    /// The virtual time.
+    /// The simulated time.
     pub at: Time,
     /// The number of the event in the run, from 1.
     pub event: u64,

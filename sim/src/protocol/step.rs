@@ -55,7 +55,7 @@ impl Step {
     }
 }
 
-/// Failure files and lists of known causes store these words, so they never change.
+/// Failure files and lists of known bugs store these words, so they never change.
 impl fmt::Display for Step {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.handling {

@@ -46,7 +46,7 @@ impl Reason {
             Reason::Load => "for a load",
             Reason::LongFault => "for retries after a long fault",
             Reason::Calm => "for calm periods",
-            Reason::Confirmation => "to confirm the stall",
+            Reason::Confirmation => "to confirm the liveness failure",
             Reason::Backlog => "for a backlog",
             Reason::Grace => "for the grace period after SIGTERM",
             Reason::Notice => "for the clients to notice",

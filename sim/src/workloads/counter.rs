@@ -389,7 +389,7 @@ fn converges(history: &Calls, begun: &Sums) -> Verdict {
             format!("they returned {one} and {other}"),
         )
         .calls([first, second])
-        .because(format!("#{first} and #{second} come after the calm period, and differ."))
+        .because(format!("#{first} and #{second} come after quiescence, and differ."))
         .into()
     })
 }

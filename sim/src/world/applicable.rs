@@ -13,7 +13,9 @@ impl Profile {
     /// Why the system lacks a part of a cluster; `None` if it has it.
     pub fn lacks(&self, part: Part) -> Option<&'static str> {
         let (feature, why) = match part {
-            Part::Liars => (Feature::Liars, "one of its replicas lies, and the system trusts what its peers say"),
+            Part::Liars => {
+                (Feature::Liars, "one of its replicas is Byzantine, and the system trusts what its peers say")
+            }
             Part::Clocks => (Feature::Clocks, "it compares the replicas' clocks, and the system has no timestamps"),
             Part::Sessions => (Feature::Sessions, "it registers and evicts sessions, and the system keeps none"),
             Part::Scrubber => (Feature::Scrubber, "it is about a scrubber, and the system has none"),

@@ -81,7 +81,7 @@ pub struct RunOptions {
     pub confirms_stall: bool,
     /// Whether this is that longer run.
     pub waits_longer: bool,
-    /// Whether the first violation beyond the promise ends the run, if it has a diagnosis.
+    /// Whether the first violation outside the fault model ends the run, if it has a diagnosis.
     pub stops_at_diagnosis: bool,
 }
 
@@ -149,13 +149,13 @@ impl Case {
         }
         if self.liars.len() > u32::from(self.config.cluster.byzantine) {
             return Err(format!(
-                "{} liars; the configuration allows {}",
+                "{} Byzantine replicas; the configuration allows {}",
                 self.liars.len(),
                 self.config.cluster.byzantine
             ));
         }
         if self.marks.len() > 16 {
-            return Err(format!("{} marks; at most 16 are allowed", self.marks.len()));
+            return Err(format!("{} coverage goals; at most 16 are allowed", self.marks.len()));
         }
         let steps = self.steps.as_deref().unwrap_or_default();
         if steps.len() > STEPS_MAX || steps.iter().any(|step| step.pin.is_some() != steps[0].pin.is_some()) {
@@ -187,7 +187,7 @@ pub struct Outcome {
     pub events: u64,
     /// The number of observations.
     pub observations: u64,
-    /// The length of the run in virtual time.
+    /// The length of the run in simulated time.
     pub time: Time,
     /// The number of committed requests.
     pub committed: u64,
@@ -201,6 +201,6 @@ pub struct Outcome {
     pub step: Option<Step>,
     /// The entries of [`Case::checks`] whose violations the run saw.
     pub ignored: Vec<String>,
-    /// The first violation beyond the promise, if any; it is never a failure.
+    /// The first violation outside the fault model, if any; it is never a failure.
     pub beyond_the_promise: Option<Violation>,
 }

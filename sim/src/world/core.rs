@@ -522,7 +522,7 @@ impl Core {
         crashed
     }
 
-    /// Records a violation: as a failure if the invariant is owed, otherwise as beyond the promise. Only the first of
+    /// Records a violation: as a failure if the invariant is owed, otherwise as outside the fault model. Only the first of
     /// each is kept.
     #[cold]
     pub(crate) fn broken(&mut self, mut violation: Violation) {

@@ -16,7 +16,7 @@
 //! If all checks hold, the run goes on with the proof (`world/proof.rs`).
 //!
 //! A panic of a correct replica is a violation. A panic of a liar also ends the run, since the call cannot be resumed.
-//! It is reported as beyond the promise, and the verdict depends on the observations until then. The trace says that
+//! It is reported as outside the fault model, and the verdict depends on the observations until then. The trace says that
 //! such a run was [cut off](CutOff).
 
 mod admin;
@@ -297,7 +297,7 @@ impl World {
         &self.core.outcomes
     }
 
-    /// The properties of the system that the last run came to.
+    /// The assertions of the system that the last run came to.
     pub fn properties(&self) -> &[Met] {
         self.core.properties.met()
     }

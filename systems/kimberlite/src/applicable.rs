@@ -138,7 +138,7 @@ pub fn not_applicable(case: &Case) -> Option<&'static str> {
     }
     let derives = |action: &sim::Action| matches!(action.what, ActionKind::Falsify(_));
     if case.actions.iter().any(derives) && !new_messages::exist() {
-        return Some("its lies are derived only for messages that a checkout has added");
+        return Some("its Byzantine mutations are derived only for messages that a checkout has added");
     }
     if cluster.reconfigures() && case.scenario == "combined" {
         return Some("it asks for any members, and those of the crate are an odd number");

@@ -379,7 +379,7 @@ impl Kimberlite {
         }
     }
 
-    /// Whether a loop over its ops, such as the scrubber's (finding 22), would hang. No list of known causes can excuse a
+    /// Whether a loop over its ops, such as the scrubber's (finding 22), would hang. No list of known bugs can excuse a
     /// hang, and the rule `FAR_OP` reports this state.
     fn is_far_past_log(&self) -> bool {
         self.state().op_number().as_u64() > self.state().log_len() as u64 + (1 << 20)

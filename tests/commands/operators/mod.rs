@@ -74,6 +74,12 @@ fn the_kill_of_one_process_shows_a_worker_that_outlives_its_server() {
 }
 
 #[test]
+fn a_campaign_kills_one_process_of_a_node() {
+    let search = "fuzz --system cluster.toml --runs 100 --seed 1 --stop-on-first --no-minimize";
+    says(plant("orphan", "").path(), search, 1, "exit code 3");
+}
+
+#[test]
 fn an_upgrade_that_needs_a_clean_stop_gets_one_whatever_hits_the_node() {
     let run = RUN.replace("--runs 1", "--runs 6 --no-minimize");
     let here = plant("none", UPGRADE);

@@ -356,6 +356,33 @@ fn scripted_and_checked_finally() {
     });
 }
 
+/// Two connections stay open. After the restart, the client warns twice, and then in a loop.
+#[test]
+fn warnings() {
+    let echo = |_| {
+        for stream in TcpListener::bind("0.0.0.0:7000").unwrap().incoming().flatten() {
+            thread::spawn(move || std::io::copy(&mut &stream, &mut &stream));
+        }
+    };
+    let cluster = Cluster::new().host("echo", echo).fault("kill", Fault::kill("echo")).recovery(2 * SECOND);
+    cluster.runs(1).run(|client| {
+        thread::sleep(SECOND);
+        let mut streams = [(); 2].map(|()| TcpStream::connect("echo:7000").unwrap());
+        let mut ask = |place: usize| streams[place].write_all(b"?").and_then(|()| streams[place].read_exact(&mut [0]));
+        (0..4).for_each(|round| ask(round % 2).unwrap());
+        client.inject("kill");
+        thread::sleep(SECOND);
+        if ask(0).is_err() {
+            eprintln!("WARN the writer reconnects\nWARN the reader reconnects");
+            ('g'..='z').for_each(|letter| eprintln!("INFO the part {letter} is fine"));
+            loop {
+                eprintln!("WARN an answer was not asked for");
+                thread::sleep(SECOND / 2);
+            }
+        }
+    });
+}
+
 #[test]
 fn scripted_at_no_host() {
     store(true).run(|client| {

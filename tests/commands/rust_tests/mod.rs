@@ -187,8 +187,11 @@ fn the_final_check_sees_what_the_last_fault_has_left() {
 #[test]
 fn steps_are_searched_and_minimized() {
     says(&mut case("sound_steps"), true, &["10 runs: 10 passed"]);
+    let summary = says(case("sound_steps").env("VOPR_ITERATIONS", "60"), true, &[]);
+    let untouched = summary.lines().find(|line| line.ends_with("before any fault")).unwrap_or("in 0 runs");
+    assert!(untouched.split(' ').nth(1).unwrap().parse::<u32>().unwrap() <= 10, "{summary}");
     let story = says(&mut case("wrong_steps"), false, &["1 byte, 0f.", "a number is too large"]);
-    assert_eq!(story.matches("takes a step: (true, ").count(), 1, "{story}");
+    assert_eq!(story.matches("takes an operation: (true, ").count(), 1, "{story}");
 }
 
 #[test]
@@ -266,6 +269,12 @@ fn minimizing_keeps_a_fault_that_the_test_counts_on() {
     says(case("counts_on_its_fault").env("VOPR_ITERATIONS", "3"), true, &["no longer fails"]);
     let mut campaign = case("counts_on_its_fault");
     says(campaign.env("VOPR_TIME", "10m").env("VOPR_ITERATIONS", "40").env("VOPR_SEED", "1"), true, &[]);
+}
+
+#[test]
+fn a_story_names_connections_and_has_each_warning_and_the_line_that_repeats() {
+    let lines = ["connection 1)", "connection 2)", "writer reconnects", "reader reconnects", "not asked for` ("];
+    says(&mut case("warnings"), false, &lines);
 }
 
 #[test]

@@ -36,6 +36,7 @@ fn the_result_of_minimizing_gets_a_file_that_replays_also_if_it_aborts() {
         let replays = ["crash-1", "minimized-from-1", "minimized-from-1"].map(|input| {
             printed(here, sabotage, input).split_once("to replay the failure: vopr ").expect(sabotage).1.to_string()
         });
+        assert!(printed(here, sabotage, "crash-1").contains("to explain the failure: vopr explain "));
         assert!(replays[0] != replays[1] && replays[1] == replays[2], "{replays:?}");
         stdout(&mut sabotaged("sabotage", here, sabotage, &replays[1]), 1);
     }

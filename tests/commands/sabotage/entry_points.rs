@@ -178,7 +178,7 @@ fn fuzz() {
 
 #[test]
 fn matrix() {
-    // It takes no list of known causes.
+    // It takes no list of known bugs.
     let has_no_list = |row: &Row| row.known.is_empty();
     each_row(has_no_list, |trial| {
         let ended = trial.vopr(&format!("matrix --jobs 1 {}", trial.file_or("")));

@@ -10,7 +10,7 @@ use engine::systems::SystemEntry;
 
 use crate::suites::share;
 
-/// The known causes at which a run ends without being a failure.
+/// The known bugs at which a run ends without being a failure.
 #[derive(Args)]
 pub(crate) struct KnownArguments {
     /// Do not fail for the bugs that this TOML file lists (repeatable). `built-in` selects vopr's own list for a published

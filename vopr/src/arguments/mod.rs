@@ -197,7 +197,7 @@ pub(crate) struct IgnoreArguments {
     /// Ignore the rules that this TOML file lists; see docs/guides/known-bugs.md
     #[arg(long, value_name = "FILE")]
     ignore_file: Vec<PathBuf>,
-    /// Check only this invariant, rule or cause, and continue after all other violations (repeatable)
+    /// Check only this invariant, rule or signature, and continue after all other violations (repeatable)
     #[arg(long, value_name = "RULE")]
     only: Vec<String>,
 }

@@ -29,7 +29,7 @@ pub(crate) fn example(folder: &str, is_service: bool) -> Files {
     files.iter().map(|(name, content)| (within(folder, name), content.replace("\"python3 ", python))).collect()
 }
 
-/// The workflow for the cluster file in this folder, its list of known causes, and `vopr.toml`.
+/// The workflow for the cluster file in this folder, its list of known bugs, and `vopr.toml`.
 pub(crate) fn for_ci(folder: &str, origin: &Origin) -> Files {
     let variables = "      VOPR_SYSTEM: @FOLDER@cluster.toml\n      VOPR_KNOWN: @FOLDER@known.toml\n";
     let workflow = workflow(include_str!("../../templates/server/workflow.yml"), variables, origin)

@@ -1,4 +1,4 @@
-//! `vopr known add`: writes the causes of failure files into a list of known causes.
+//! `vopr known add`: writes the causes of failure files into a list of known bugs.
 
 use std::path::{Path, PathBuf};
 
@@ -25,7 +25,7 @@ use sim::invariants::{diagnosis, guarantees, no_panic, property};
 /// What `vopr known` does.
 #[derive(Subcommand)]
 pub(crate) enum Command {
-    /// Replay failure files, and add their causes to the file that --known names [default: known.toml]
+    /// Replay failure files, and add their signatures to the file that --known names [default: known.toml]
     Add(Add),
 }
 
@@ -34,12 +34,12 @@ pub(crate) enum Command {
 #[command(after_help = "\
 Examples:
   vopr known add failures/failure-20261218-025723.kmb --reason 'issue 417'
-  vopr known add failures/ --reason 'found before the gate was on' --expires 2027-06-01")]
+  vopr known add failures/ --reason 'found before the CI check was on' --expires 2027-06-01")]
 pub(crate) struct Add {
     /// .kmb files, and folders of them
     #[arg(required = true, value_name = "FILE")]
     from: Vec<PathBuf>,
-    /// Why the causes are known, such as the number of an issue
+    /// Why the bugs are known, such as the number of an issue
     #[arg(long, value_name = "TEXT")]
     reason: String,
     /// The day on which the entries expire, as YYYY-MM-DD; vopr then rejects them
@@ -56,7 +56,7 @@ pub(crate) fn run(common: &Common, Command::Add(arguments): &Command) -> Result<
     let path = match &arguments.known.files()[..] {
         [] => PathBuf::from("known.toml"),
         [path] => path.clone(),
-        _ => return Err(Error::usage("the causes go into one file; name only that one with --known")),
+        _ => return Err(Error::usage("the entries go into one file; name only that one with --known")),
     };
     let mut judge = ReplayWorker::of_this_program(arguments.limits.of_a_run())?;
     let mut causes = Vec::new();
@@ -89,7 +89,7 @@ fn add<'a>(path: &'a Path, causes: Vec<Replayed>, arguments: &Add) -> Result<Rep
     // All links to one list share a lock.
     let target = path.canonicalize().ok().filter(|it| it.is_file()).unwrap_or_else(|| path.to_path_buf());
     let _lock = files::lock_folder_of(&target).map_err(cannot)?;
-    let mut text = if path.exists() { files::read_to_edit(path, "a list of known causes")? } else { String::new() };
+    let mut text = if path.exists() { files::read_to_edit(path, "a list of known bugs")? } else { String::new() };
     let (mut report, name) = (Report { path, files: Vec::new(), told: String::new() }, format::path(path));
     for (file, system, cause, bugs) in causes {
         let is_new = !Known::parse(system, &text, &name)?.covers(&cause);
@@ -107,7 +107,7 @@ fn add<'a>(path: &'a Path, causes: Vec<Replayed>, arguments: &Add) -> Result<Rep
             report.told += &added(system, &cause);
             if !bugs.is_empty() {
                 let (file, bugs) = (format::path(&file), format::printable(&bugs.join(", ")));
-                let hides = "its entry also hides a real bug with the same cause";
+                let hides = "its entry also hides a real bug with the same signature";
                 terminal::tell(&format!("{} {file} has the planted bug {bugs}; {hides}", styled(DOUBTFUL, "warning:")));
             }
         }
@@ -123,7 +123,7 @@ fn add<'a>(path: &'a Path, causes: Vec<Replayed>, arguments: &Add) -> Result<Rep
 fn added(system: &SystemEntry, cause: &Cause) -> String {
     let mut text = format!("added {}\n", format::printable(&system.wording().cause(cause).to_string()));
     if is_broad(cause) {
-        text += "    this cause has no step, so its entry also hides any other bug that breaks the same rule\n";
+        text += "    this signature names no event, so its entry also hides any other bug that breaks the same rule\n";
     }
     text
 }
@@ -155,8 +155,10 @@ impl Report<'_> {
 
 impl Printed for Report<'_> {
     fn human(&self) -> String {
-        let (added, files) =
-            (terminal::count(self.added(), "cause", "causes"), terminal::count(self.files.len(), "file", "files"));
+        let (added, files) = (
+            terminal::count(self.added(), "signature", "signatures"),
+            terminal::count(self.files.len(), "file", "files"),
+        );
         format!("{}{added} added to {}, from {files}\n", self.told, format::path(self.path))
     }
 

@@ -68,7 +68,7 @@ struct Example {
     dependencies: &'static str,
     /// What finds its planted bug.
     campaign: &'static str,
-    /// The known causes of the library, after the version that its adapter reports.
+    /// The known bugs of the library, after the version that its adapter reports.
     known: Option<(&'static str, &'static str)>,
 }
 

@@ -16,9 +16,9 @@ dashboard = [\"vopr/dashboard\"]
 tui = [\"vopr/tui\"]
 ";
 
-/// A list of known causes that has none yet.
+/// A list of known bugs that has none yet.
 pub(crate) const NO_KNOWN: &str =
-    "# Known causes: a run ends at one, and is no failure. The command `known add FILE.kmb --reason TEXT` adds them.\n";
+    "# Known bugs: a run ends at one, and is no failure. The command `known add FILE.kmb --reason TEXT` adds them.\n";
 
 /// What switches the compiler's wrapper on, at the top of Cargo's configuration.
 pub(crate) const INCLUDE: &str = include_str!("../../templates/project/cargo/config.toml");
@@ -48,7 +48,7 @@ pub(crate) struct Scaffold {
 }
 
 impl Scaffold {
-    /// The file of known causes.
+    /// The file of known bugs.
     pub fn known(&self) -> String {
         within(self.program, "known.toml")
     }
@@ -81,7 +81,7 @@ command = \"{command}\"
 
 use vopr::FuzzSetup;
 
-/// The system, its known causes, and the command that replays a crash.
+/// The system, its known bugs, and the command that replays a crash.
 pub fn setup() -> FuzzSetup {{
     let known = include_str!(\"../{root}{known}\");
     let project = include_str!(\"../{root}vopr.toml\");

@@ -57,7 +57,7 @@ fn table(codes: &[(&str, u8)], rows: &[SuiteRow]) -> Table {
 
 fn gaps(suites: &[Suite], rows: &[SuiteRow]) -> Vec<String> {
     let mut gaps = vec![("in any suite".to_string(), Vec::from_iter(rows::tested_nowhere(rows)))];
-    // Suites may share a list of known causes.
+    // Suites may share a list of known bugs.
     for same in rows.chunk_by(|one, other| one.never_working == other.never_working) {
         let names: Vec<_> = same.iter().map(|row| &*row.suite).collect();
         let never_working = same[0].never_working.iter().map(String::as_str);

@@ -162,7 +162,7 @@ fn vacuous(target: &Target, share: &Share) -> String {
     } else if share.unchecked.vacuous() == share.runs {
         let run = format::command("run");
         format!(
-            "{name}: all runs were vacuous: none reached the situation that its scenario tests; {run} names the missed marks\n"
+            "{name}: all runs were inconclusive: none reached the situation that its scenario tests; {run} names the missed coverage goals\n"
         )
     } else {
         String::new()
@@ -174,10 +174,10 @@ fn without_findings(check: Check, cut_off: u64, runs: u64) -> String {
     match check {
         Check::Violated => "VIOLATED".to_string(),
         Check::Held(_) | Check::Excused if cut_off == 0 => NOTHING_FOUND.to_string(),
-        Check::Held(_) | Check::Excused => format!("no violation, {cut_off} cut off"),
+        Check::Held(_) | Check::Excused => format!("no violation, {cut_off} not checked to the end"),
         Check::Undecided(Doubt::NotRun) => "not run".to_string(),
-        _ if check == Check::Undecided(Doubt::CutOff) || cut_off >= runs => "CUT OFF".to_string(),
-        _ => "VACUOUS".to_string(),
+        _ if check == Check::Undecided(Doubt::CutOff) || cut_off >= runs => "INCOMPLETE".to_string(),
+        _ => "INCONCLUSIVE".to_string(),
     }
 }
 

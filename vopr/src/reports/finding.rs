@@ -15,7 +15,7 @@ pub(crate) fn labelled(label: &str, value: impl Display) -> String {
     format!("    {:<11}{value}\n", format!("{label}:"))
 }
 
-/// The lines up to the signature, which is what lists of known causes and `--ignore` take. `found` says where it was
+/// The lines up to the signature, which is what lists of known bugs and `--ignore` take. `found` says where it was
 /// found. The violation is missing if its file can no longer be read.
 pub(crate) fn text(cause: &Cause, violation: Option<&Violation>, wording: Wording, found: &str) -> String {
     let (shown, violation) = (wording.cause(cause), violation.map(|it| wording.violation(it)));

@@ -24,7 +24,11 @@ fn share(packages: &[PackageReach]) -> String {
 pub(crate) fn line(ProgramReach { path, problem, packages }: &ProgramReach) -> String {
     match problem {
         Some(why) => {
-            format!("{} has no function sites: {}; its other sites are searched\n", printable(path), printable(why))
+            format!(
+                "{} has no injection points in functions: {}; its others are searched\n",
+                printable(path),
+                printable(why)
+            )
         }
         None => format!("{}: {} functions reached\n", printable(path), share(packages)),
     }

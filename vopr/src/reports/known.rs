@@ -1,4 +1,4 @@
-//! What `vopr run` and `vopr fuzz` say about known causes: those that runs ended at, and those that none met.
+//! What `vopr run` and `vopr fuzz` say about known bugs: those that runs ended at, and those that none met.
 
 use std::fmt::Write;
 use std::path::{Path, PathBuf};
@@ -11,7 +11,7 @@ use engine::campaigns::counts::Counts;
 use engine::stored::known::{Known, KnownBug};
 use engine::systems::Wording;
 
-/// A known cause, and the runs that ended at it.
+/// A known bug, and the runs that ended at it.
 #[derive(Serialize)]
 pub(crate) struct KnownReport {
     /// The cause.
@@ -29,7 +29,7 @@ pub(crate) struct KnownReport {
     pub has_remedy: bool,
 }
 
-/// A report for each known cause. `directory` is where their runs were saved, if they were.
+/// A report for each known bug. `directory` is where their runs were saved, if they were.
 pub(crate) fn reports(known: &Known, runs: &Counts, directory: Option<&Path>) -> Vec<KnownReport> {
     let report = |(entry, runs): (&KnownBug, u64)| {
         let file = directory.map(|directory| entry.file(directory)).filter(|file| runs > 0 && file.is_file());
@@ -45,7 +45,7 @@ const LISTED_MAX: usize = 2;
 /// So many reasons follow the verdict of a campaign.
 const FREQUENT_MAX: usize = 5;
 
-/// A line for each of the reasons that most runs have met, unless [`text`] lists all causes anyway.
+/// A line for each of the reasons that most runs have met, unless [`text`] lists all signatures anyway.
 pub(super) fn most_frequent(reports: &[KnownReport]) -> String {
     let met: Vec<_> = reports.iter().filter(|report| report.runs > 0).collect();
     let mut by_reason = Counts::new();
@@ -68,10 +68,10 @@ pub(super) fn most_frequent(reports: &[KnownReport]) -> String {
 pub(super) fn totals(reports: &[KnownReport]) -> String {
     let met = reports.iter().filter(|report| report.runs > 0).count();
     let runs = count(runs(reports) as usize, "run", "runs");
-    format!("{met} of {} met, by {runs}", count(reports.len(), "known cause", "known causes"))
+    format!("{met} of {} met, by {runs}", count(reports.len(), "known bug", "known bugs"))
 }
 
-/// How many runs met a known cause.
+/// How many runs met a known bug.
 pub(super) fn runs(reports: &[KnownReport]) -> u64 {
     reports.iter().map(|report| report.runs).sum()
 }
@@ -112,7 +112,7 @@ pub(super) fn text(reports: &[KnownReport], wording: Wording, verbose: bool) -> 
             let _ = write!(text, "; {} has a file to replay for {which}", format::path(folder));
         }
         let is_complete = verbose || lists_met && others.is_empty();
-        text.push_str(if is_complete { "\n" } else { "; --verbose lists all causes\n" });
+        text.push_str(if is_complete { "\n" } else { "; --verbose lists all signatures\n" });
     }
     text.push_str(&by_symptom(&met));
     let untested: Vec<_> = reports.iter().filter_map(|report| report.untested.as_deref()).collect();

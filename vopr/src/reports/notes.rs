@@ -42,7 +42,7 @@ pub(super) fn idle_actions(file: &str, actions: &BTreeMap<usize, String>) -> Str
 /// Without `--verbose`, the properties are listed only if they are at most so many.
 const PROPERTIES_LISTED_MAX: usize = 8;
 
-/// The list of [`properties`], unless it is long or stands beside known causes. Then a line says if some were not reached.
+/// The list of [`properties`], unless it is long or stands beside known bugs. Then a line says if some were not reached.
 pub(super) fn properties_briefly(reached: &Counts, has_known: bool, verbose: bool) -> String {
     let (stated, remarks) = without_remarks(reached);
     if verbose || stated.len() <= if has_known { 0 } else { PROPERTIES_LISTED_MAX } {
@@ -52,7 +52,7 @@ pub(super) fn properties_briefly(reached: &Counts, has_known: bool, verbose: boo
     if met == stated.len() {
         return remarks;
     }
-    let mut text = format!("{met} of {} properties of the system were reached; --verbose lists them\n", stated.len());
+    let mut text = format!("{met} of {} assertions of the system were reached; --verbose lists them\n", stated.len());
     // A server registers the assertions that its test is meant to reach.
     for (name, _) in stated.iter().filter(|(_, runs)| **runs == 0 && system_file::named().is_some()) {
         let _ = writeln!(text, "{}  {}", styled(DOUBTFUL, "    never"), format::printable(name));
@@ -106,7 +106,7 @@ pub(crate) fn properties(reached: &Counts) -> String {
     if lines.is_empty() {
         remarks
     } else {
-        format!("properties of the system, and how many runs reached them:\n{lines}{remarks}")
+        format!("assertions of the system, and how many runs reached them:\n{lines}{remarks}")
     }
 }
 

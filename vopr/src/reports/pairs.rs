@@ -8,9 +8,9 @@ use engine::base::terminal::{count, grouped};
 use engine::campaigns::pairs::{Extent, Ledger, PairRow};
 use serde_json::{Value, json};
 
-/// Such as "412 of 1,100 pairs tried".
+/// Such as "412 of 1,100 faults tried".
 pub(crate) fn tried(Extent { tried, all }: Extent) -> String {
-    format!("{} of {} pairs tried", grouped(tried as u64), grouped(all as u64))
+    format!("{} of {} faults tried", grouped(tried as u64), grouped(all as u64))
 }
 
 /// A line about a target's table; empty if it has none.
@@ -19,8 +19,8 @@ pub(crate) fn line(target: &str, ledger: &Ledger) -> String {
         return String::new();
     }
     let sites: BTreeSet<_> = ledger.rows().keys().map(|row| row.site).collect();
-    let sites = count(sites.len(), "site", "sites");
-    format!("{}: {}; a pair is a fault at one of {sites}\n", printable(target), tried(ledger.extent()))
+    let sites = count(sites.len(), "injection point", "injection points");
+    format!("{}: {}, at {sites}\n", printable(target), tried(ledger.extent()))
 }
 
 /// The log line that a row follows; empty if there is none.
@@ -36,7 +36,7 @@ pub(crate) fn has_lines(ledger: &Ledger) -> bool {
 
 /// The headers of the columns that name a row.
 pub(crate) fn headers<'a>(ledger: &Ledger) -> impl Iterator<Item = &'a str> + use<'a> {
-    ["site", "node"].into_iter().chain(has_lines(ledger).then_some("just after the line"))
+    ["injection point", "node"].into_iter().chain(has_lines(ledger).then_some("just after the line"))
 }
 
 /// The rows of a table, each with the number of its faults that were tried.

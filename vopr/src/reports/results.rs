@@ -57,7 +57,7 @@ pub(crate) struct Results<'a> {
     pub parts: Vec<Part>,
     /// What only this command counts.
     pub own: Own<'a>,
-    /// The known causes.
+    /// The known bugs.
     pub known: Vec<KnownReport>,
     /// More keys of the JSON format, for Kimberlite's scripts.
     pub kimberlite: Option<super::kimberlite::Keys>,
@@ -111,7 +111,7 @@ impl Results<'_> {
         let all = count(self.parts.iter().map(|part| part.runs).sum::<u64>() as usize, "run", "runs");
         match self.unchecked.runs() {
             0 => String::new(),
-            runs => format!("; {} of {all} cut off, and not checked to the end", grouped(runs)),
+            runs => format!("; {} of {all} not checked to the end", grouped(runs)),
         }
     }
 

@@ -139,7 +139,7 @@ fn remarks(exploration: &Exploration, limits: Limits, scenario: &Scenario, repor
     }
     for (seed, _) in &report.tally.unstable {
         let seed = &seed.to_string();
-        let line = format!("the same case gave two traces: {}", command(exploration, limits, scenario, seed));
+        let line = format!("the same test case gave two traces: {}", command(exploration, limits, scenario, seed));
         let _ = writeln!(text, "{name}: {line} --check-determinism");
     }
     if let Some((_, difference)) = report.tally.unstable.first() {
@@ -158,7 +158,7 @@ fn remarks(exploration: &Exploration, limits: Limits, scenario: &Scenario, repor
             "no request was committed".to_string()
         } else {
             format!(
-                "{} of {} runs missed a mark (runs that missed {})",
+                "{} of {} runs missed a coverage goal (runs that missed {})",
                 report.tally.vacuous,
                 report.tally.runs,
                 scenario::counts(&report.tally.missing)
@@ -166,8 +166,8 @@ fn remarks(exploration: &Exploration, limits: Limits, scenario: &Scenario, repor
         };
         let _ = writeln!(
             text,
-            "{name}: {}: {why}; a scenario fails once clearly more than one run in 20 is vacuous",
-            styled(DOUBTFUL, "vacuous")
+            "{name}: {}: {why}; a scenario fails once clearly more than one run in 20 is inconclusive",
+            styled(DOUBTFUL, "inconclusive")
         );
         let _ = match &report.vacuous_run {
             Some(VacuousRun { file: Some(file), .. }) => writeln!(text, "    one of them: {}", format::replay(file)),

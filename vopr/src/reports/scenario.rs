@@ -35,7 +35,7 @@ pub(crate) enum ScenarioVerdict {
     Died,
     /// A case did not give the same trace twice.
     Unstable,
-    /// Too many runs missed a mark, so they do not show what the scenario is for.
+    /// Too many runs missed a coverage goal, so they do not show what the scenario is for.
     Vacuous,
     /// It was stopped before the first run ended.
     NotRun,
@@ -43,9 +43,9 @@ pub(crate) enum ScenarioVerdict {
     NotApplicable,
     /// The command was stopped before all runs were done.
     Interrupted,
-    /// No run passed, and none failed: they ended at known causes.
+    /// No run passed, and none failed: they ended at known bugs.
     Known,
-    /// No run passed: all were cut off or missed a mark, but the latter are so few that this may be chance.
+    /// No run passed: all were cut off or missed a coverage goal, but the latter are so few that this may be chance.
     Inconclusive,
     /// Runs were cut off for a reason behind which a bug may hide.
     CutOff,
@@ -78,13 +78,13 @@ impl ScenarioVerdict {
             ScenarioVerdict::Violated => "VIOLATED",
             ScenarioVerdict::Died => "DIED",
             ScenarioVerdict::Unstable => "NOT DETERMINISTIC",
-            ScenarioVerdict::Vacuous => "VACUOUS",
+            ScenarioVerdict::Vacuous => "INCONCLUSIVE",
             ScenarioVerdict::NotRun => "not run",
             ScenarioVerdict::NotApplicable => "not applicable",
             ScenarioVerdict::Interrupted => "interrupted",
-            ScenarioVerdict::Known => "known causes",
+            ScenarioVerdict::Known => "known bugs",
             ScenarioVerdict::Inconclusive => "inconclusive",
-            ScenarioVerdict::CutOff => "CUT OFF",
+            ScenarioVerdict::CutOff => "INCOMPLETE",
         }
     }
 }
@@ -102,7 +102,7 @@ pub(crate) struct FailureReport {
     /// The step that broke it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub step: Option<String>,
-    /// Whether the run had met a known cause before.
+    /// Whether the run had met a known bug before.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub behind_known: bool,
     /// The digest of its trace.

@@ -52,7 +52,7 @@ pub(super) fn markdown(results: &Results) -> String {
     if !results.known.is_empty() {
         let _ = writeln!(
             text,
-            "\n{}.\n\n| known cause | reason | runs |\n| --- | --- | ---: |",
+            "\n{}.\n\n| known bug | reason | runs |\n| --- | --- | ---: |",
             known::totals(&results.known)
         );
     }
@@ -107,8 +107,8 @@ fn describe(found: &Found, text: &mut String) {
     let actions = if count == 1 { "action" } else { "actions" };
     let _ = match (count, found.actions_before) {
         (0, _) => writeln!(text, "\nIt takes no action at all."),
-        (_, Some(before)) => writeln!(text, "\nThe plan, minimized from {before} to {count} {actions}:\n"),
-        (_, None) => writeln!(text, "\nThe plan, {count} {actions}:\n"),
+        (_, Some(before)) => writeln!(text, "\nThe fault schedule, minimized from {before} to {count} {actions}:\n"),
+        (_, None) => writeln!(text, "\nThe fault schedule, {count} {actions}:\n"),
     };
     for (number, action) in (1..).zip(found.plan.iter().take(PLAN_MAX)) {
         let _ = writeln!(text, "{number}. {}", cell(action));

@@ -9,7 +9,7 @@ use engine::base::suite::Suite;
 use engine::base::{files, system_file};
 
 pub(crate) const SYSTEM: &str = "kimberlite";
-/// It runs behind the replica, and so meets the same known causes.
+/// It runs behind the replica, and so meets the same known bugs.
 pub(super) const KERNEL: &str = "kimberlite+kernel";
 pub(crate) const CLUSTER: &str = "vopr/server/gate.toml";
 pub(super) const THREE_NODES: &str = "vopr/server/cluster.toml";

@@ -60,7 +60,7 @@ impl Suites {
         self.all.iter().find(|suite| suite.system == system || is_cluster(suite))
     }
 
-    /// The lists of a system's known causes. Those of another system would hide its bugs.
+    /// The lists of a system's known bugs. Those of another system would hide its bugs.
     pub fn known(&self, system: &str) -> &[PathBuf] {
         let (first, suite) = (&self.all[0], self.of_system(system));
         let has_projects = suite == Some(first) || (&*first.system, system) == (kimberlite::SYSTEM, kimberlite::KERNEL);

@@ -1,7 +1,7 @@
 """Merges the corrections into a copy of a checkout, for `vopr/corrected`: correct.py COPY [SUBJECT:NUMBER ...]
 
 It leaves out the corrections that are named, those that conflict with the code, and those that need one of them. The
-copy's lists of known causes keep only the bugs that are not corrected. It fails if it loses a correction that is not
+copy's lists of known bugs keep only the bugs that are not corrected. It fails if it loses a correction that is not
 named, since the gate would test less from then on.
 """
 
@@ -15,7 +15,7 @@ from pathlib import Path
 
 HERE = Path(__file__).parent
 EDITS = runpy.run_path(str(HERE / "edit-crate"))
-# The folder that the corrections of each subject change, and its lists of known causes, each with the one that it extends.
+# The folder that the corrections of each subject change, and its lists of known bugs, each with the one that it extends.
 SUBJECTS = {
     "replica": ("crates/kimberlite-vsr", {"vopr/known.toml": "known.toml", "vopr/known-parts.toml": "known-parts.toml"}),
     "server": ("crates", {"vopr/server/known.toml": "known-server.toml"}),

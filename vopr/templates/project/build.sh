@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds the fuzz targets for ClusterFuzzLite, with their system and its known causes compiled in. VOPR_FUZZ_TARGETS names
+# Builds the fuzz targets for ClusterFuzzLite, with their system and its known bugs compiled in. VOPR_FUZZ_TARGETS names
 # some of them only. So does CFL_EXTRA_TARGETS, which a workflow can pass into the builder.
 set -eu
 cd "@FUZZ@/.."

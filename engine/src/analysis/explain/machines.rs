@@ -99,7 +99,7 @@ fn step(entry: &StoryEntry, wording: Wording) -> ExplainedStep {
         Kind::Remark | Kind::Loss => {
             format!("At {}: {}.", wording.machine(entry.machine.0), words.trim_end_matches('.'))
         }
-        Kind::Step => format!("{subject} takes a step: {}", shortened(&entry.text, STEP_TEXT_MAX)),
+        Kind::Step => format!("{subject} takes an operation: {}", shortened(&entry.text, STEP_TEXT_MAX)),
         Kind::Stop | Kind::Return => format!("{subject} {words}."),
         Kind::Packet(packet) => {
             let mishap = packet.mishap().map_or_default(|mishap| format!(", which {mishap}"));

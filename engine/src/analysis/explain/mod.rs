@@ -53,7 +53,7 @@ const REMARKS_MAX: usize = 8;
 /// One sentence of an explanation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct ExplainedStep {
-    /// When it began, in virtual time.
+    /// When it began, in simulated time.
     pub at: Time,
     /// The event during which it began.
     pub event: u64,

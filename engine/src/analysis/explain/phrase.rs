@@ -47,7 +47,7 @@ pub(super) fn lie(lie: Lie, truth: Option<u64>) -> String {
         How::Silence => format!("keeps silent where it should send a {kind}"),
         How::Replay => format!("sends an old {kind} again instead of a new one"),
         How::Flood => format!("sends its {kind} many times over"),
-        How::Agree => format!("says in its {kind} what the other liar said"),
+        How::Agree => format!("says in its {kind} what the other Byzantine replica said"),
         How::Increase => {
             format!("raises {field} in its {kind} by {amount}{}", though(&|truth| truth.saturating_add(amount)))
         }

@@ -258,7 +258,7 @@ fn add_surroundings<'a>(picture: &'a Picture, room: Room, needs: &mut Vec<Need>)
     outages.retain(|(from, to, _)| *from <= last && *to >= first);
     outages.sort_unstable();
     stretches.extend(outages.into_iter().rev().take(OUTAGES_MAX.min(room.faults)));
-    stretches.extend(picture.calm.map(|(from, to)| labelled(from, to, "calm period")));
+    stretches.extend(picture.calm.map(|(from, to)| labelled(from, to, "quiescence")));
     // The part of a stretch outside of the calls is cut off.
     for (from, to, width) in stretches {
         let inside = [from, to].map(|point| (first..=last).contains(&point).then_some(point));

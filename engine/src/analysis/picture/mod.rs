@@ -56,7 +56,7 @@ pub struct Picture {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Axis {
-    /// The virtual time of a run.
+    /// The simulated time of a run.
     Milliseconds,
     /// The times in a file.
     Seconds,

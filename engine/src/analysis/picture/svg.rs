@@ -149,7 +149,7 @@ fn plot(picture: &Picture, layout: &Layout<'_>, has_arrows: bool, sheet: &mut Sh
         }
         @if let Some((from, to)) = layout.calm(picture) {
             rect.calm x=(LEFT + from) y=(top) width=(to - from) height=(bottom - top) {}
-            @if to - from > 80 { text.calm.middle x=(LEFT + from.midpoint(to)) y=(bottom + 11) { "calm period" } }
+            @if to - from > 80 { text.calm.middle x=(LEFT + from.midpoint(to)) y=(bottom + 11) { "quiescence" } }
         }
         (gaps(layout, nodes_top - 9))
         @for bar in &layout.bars { (call(picture, bar, top)) }

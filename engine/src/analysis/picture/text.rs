@@ -125,7 +125,7 @@ fn lanes(picture: &Picture, layout: &Layout<'_>, width: usize, text: &mut String
     let mut marks = row("");
     if let Some((from, to)) = layout.calm(picture) {
         marks.fill(GUTTER + from, GUTTER + to, '_', AnsiColor::Green.on_default());
-        marks.put(GUTTER + from, "calm period", AnsiColor::Green.on_default());
+        marks.put(GUTTER + from, "quiescence", AnsiColor::Green.on_default());
     }
     if let Some(x) = picture.violated_at.map(|at| GUTTER + layout.x(Point::after(at))) {
         marks.put(x - "violation ".len(), "violation ^", BAD);

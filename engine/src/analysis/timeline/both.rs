@@ -65,12 +65,9 @@ impl Drawings {
         if !self.history_leads() {
             return text::render(&self.timeline, width, show);
         }
-        let mut all = text::heading(&self.timeline) + &picture::text::render(&self.history, width);
-        if self.replicas_tell_more || show.messages || show.faults {
-            all.push('\n');
-            all.push_str(&text::without_heading(&self.timeline, width, show));
-        }
-        all
+        let (history, replicas) =
+            (picture::text::render(&self.history, width), text::without_heading(&self.timeline, width, show));
+        format!("{}{history}\n{replicas}", text::heading(&self.timeline))
     }
 
     /// The drawings as an SVG file.

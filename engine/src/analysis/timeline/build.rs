@@ -270,7 +270,7 @@ fn mark(what: &Observation) -> Option<(MarkKind, String)> {
     let said = match *what {
         O::Crashed => (MarkKind::Crash, "crashes".to_string()),
         O::Panicked => (MarkKind::Crash, "panics".to_string()),
-        O::PropertyBroken { property } => (MarkKind::Loss, format!("breaks the property {:?}", property.message)),
+        O::PropertyBroken { property } => (MarkKind::Loss, format!("breaks the assertion {:?}", property.message)),
         O::Lied { kind, field, how, .. } => (MarkKind::Lie, lie(kind, field, how)),
         O::Falsified { told, .. } => (MarkKind::Lie, format!("sends {told}")),
         O::RoundStarted { height, round: round @ 1.., proposer } => (
@@ -321,7 +321,7 @@ fn mark(what: &Observation) -> Option<(MarkKind, String)> {
 
 fn lie(kind: sim::MessageKind, field: sim::Field, how: sim::How) -> String {
     let words = |name: String| format::spaced(&name);
-    format!("lies in a {kind:?}: {}, {}", words(format!("{field:?}")), words(format!("{how:?}")))
+    format!("mutates a {kind:?}: {}, {}", words(format!("{field:?}")), words(format!("{how:?}")))
 }
 
 struct Builder<'a> {

@@ -38,7 +38,7 @@ fn heading(timeline: &Timeline) -> Heading {
     let Some(finding) = timeline.shown_finding() else {
         return Heading { title: "A run without a violation".to_string(), about, ..Heading::default() };
     };
-    let beyond = if finding.guaranteed { "" } else { " (beyond the promise)" };
+    let beyond = if finding.guaranteed { "" } else { " (outside the fault model)" };
     let title = format!("{}: {}{beyond}", finding.invariant, finding.rule);
     Heading { title, is_violation: true, facts: vec![("expected", finding.expected), ("seen", finding.seen)], about }
 }

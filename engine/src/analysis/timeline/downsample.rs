@@ -122,7 +122,7 @@ mod tests {
         assert!(nearly.thinned_words().is_none(), "a few more are no harm");
         let mut lying = timeline(&[(K::Prepare, 60), (K::StartView, 40)], 10);
         for message in lying.messages.iter_mut().filter(|message| message.kind == K::Prepare) {
-            message.lie = Some("lies".to_string());
+            message.lie = Some("mutated".to_string());
         }
         lying.thin(10);
         assert_eq!((drawn(&lying, K::Prepare).len(), drawn(&lying, K::StartView).len()), (60, 0));

@@ -26,10 +26,10 @@ enum Line<'a> {
 }
 
 /// Appends the lines to a text.
-pub(super) fn render(timeline: &Timeline, width: usize, faults: bool, text: &mut String) {
+pub(super) fn render(timeline: &Timeline, width: usize, text: &mut String) {
     let ladder =
         Ladder { wording: timeline.wording(), width, lanes: timeline.lanes.iter().map(|lane| lane.replica).collect() };
-    let mut lines = lines(timeline, faults);
+    let mut lines = lines(timeline);
     // The marks of an event come before the messages that it sends. The sort is stable and keeps the order of the rest.
     lines.sort_by_key(|(at, event, line)| (*at, *event, matches!(line, Line::Messages(_))));
     let mut heading = Row::new(width);
@@ -51,7 +51,7 @@ fn milliseconds_aligned(at: Time) -> String {
     format!("{:>width$}.{:03}", at / MILLISECOND, at % MILLISECOND / MICROSECOND, width = TIMES - 6)
 }
 
-fn lines(timeline: &Timeline, faults: bool) -> Vec<(Time, u64, Line<'_>)> {
+fn lines(timeline: &Timeline) -> Vec<(Time, u64, Line<'_>)> {
     let mut lines = Vec::new();
     // Messages of one kind that a replica sends in one event share a line, because a broadcast consists of single
     // messages.
@@ -73,14 +73,14 @@ fn lines(timeline: &Timeline, faults: bool) -> Vec<(Time, u64, Line<'_>)> {
             lines.push((commit.at, commit.event, Line::Mark { lane: index, words, style }));
         }
     }
-    let acted = timeline.faults.iter().filter(|_| faults).filter_map(|fault| Some((fault, fault.at?)));
+    let acted = timeline.faults.iter().filter_map(|fault| Some((fault, fault.at?)));
     for (fault, at) in acted {
         let skipped = fault.skipped.map_or(String::new(), |why| format!(" (skipped: {})", format::skipped(why)));
         let words = format!("action {}: {}{skipped}", fault.number, fault.words);
         lines.push((at, 0, Line::World { words, style: AnsiColor::Yellow.on_default() }));
     }
     if let Some(at) = timeline.healed {
-        let words = "the heal phase begins: all faults have ended".to_string();
+        let words = "recovery begins: all faults have ended".to_string();
         lines.push((at, 0, Line::World { words, style: AnsiColor::Green.on_default() }));
     }
     if let Some(finding) = &timeline.shown_finding() {

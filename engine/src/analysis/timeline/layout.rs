@@ -169,7 +169,7 @@ pub(super) fn text_width(text: &str, size: f64) -> f64 {
 pub(super) fn heading(timeline: &Timeline) -> Vec<(&'static str, String)> {
     let mut lines = Vec::new();
     if let Some(finding) = &timeline.shown_finding() {
-        let beyond = if finding.guaranteed { "" } else { " (beyond the promise)" };
+        let beyond = if finding.guaranteed { "" } else { " (outside the fault model)" };
         lines.push(("violation", format!("{}: {}{beyond}", finding.invariant, finding.rule)));
         for (name, text) in [("expected", &finding.expected), ("seen", &finding.seen)] {
             let line = format!("{name}: {text}");
@@ -177,7 +177,7 @@ pub(super) fn heading(timeline: &Timeline) -> Vec<(&'static str, String)> {
         }
     }
     let bugs = if timeline.bugs.is_empty() { String::new() } else { format!(", bug {}", timeline.bugs.join(", ")) };
-    let span = format!("{} to {} ms of virtual time", milliseconds(timeline.from), milliseconds(timeline.to));
+    let span = format!("{} to {} ms of simulated time", milliseconds(timeline.from), milliseconds(timeline.to));
     let left_out = match timeline.left_out {
         0 => String::new(),
         count => format!(", {count} things too many are left out"),

@@ -36,9 +36,7 @@ impl Machines {
         if self.history_leads {
             parts.push(picture::text::render(history, width));
         }
-        if !self.history_leads || show.faults {
-            parts.push(text::without_heading(&without_messages(timeline), width, Show { messages: false, ..show }));
-        }
+        parts.push(text::without_heading(&without_messages(timeline), width, Show { messages: false }));
         if !self.history_leads || show.messages {
             parts.push(Sequence::new(timeline, &self.story, if show.messages { FULL } else { BRIEF }).text(width));
         }

@@ -1,4 +1,4 @@
-//! The diagram behind `vopr timeline`: a run over virtual time. Each replica has a lane with its views and statuses as
+//! The diagram behind `vopr timeline`: a run over simulated time. Each replica has a lane with its views and statuses as
 //! spans. Messages are arrows between lanes, the faults are above them, and the violation is marked.
 //!
 //! `model.rs` is the model of a diagram, and `build.rs` builds it from a recorded run. `scale.rs` maps time to

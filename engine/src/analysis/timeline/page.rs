@@ -143,7 +143,7 @@ fn heading(timeline: &Timeline) -> Markup {
     html! {
         @match &timeline.shown_finding() {
             Some(Finding { invariant, rule, guaranteed, .. }) => {
-                h1.violation { (invariant) ": " (rule) @if !guaranteed { " (beyond the promise)" } }
+                h1.violation { (invariant) ": " (rule) @if !guaranteed { " (outside the fault model)" } }
             }
             None => { h1 { "A run of " (scenario) " without a violation" } }
         }
@@ -151,7 +151,7 @@ fn heading(timeline: &Timeline) -> Markup {
             @if let Some(finding) = &timeline.shown_finding() {
                 dt { "expected" } dd { (finding.expected) }
                 dt { "seen" } dd { (finding.seen) }
-                dt { "when" } dd { (milliseconds(finding.at)) " ms of virtual time, event " (finding.event) }
+                dt { "when" } dd { (milliseconds(finding.at)) " ms of simulated time, event " (finding.event) }
             }
             dt { "scenario" } dd { (scenario) ", " (system) @if !bugs.is_empty() { ", bug " (bugs.join(", ")) } }
             dt { "case" } dd { (name) }

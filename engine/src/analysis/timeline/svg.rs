@@ -112,7 +112,7 @@ fn drawing(timeline: &Timeline, id: &str, layout: &Layout, labels: &Labels) -> M
                 rect.lane data-lane=[layout.answers.then_some(lane.replica)] x="0" y=(N(layout.lane(index)))
                     width="100%" height=(N(LANE - 6.0)) rx="4" {}
                 text.name x="10" y=(N(layout.bar(index) + 17.0)) { (shortened(&layout.replica(index), 10)) }
-                @if lane.liar { text.name.liar x="10" y=(N(layout.bar(index) + 32.0)) { "lies" } }
+                @if lane.liar { text.name.liar x="10" y=(N(layout.bar(index) + 32.0)) { "Byzantine" } }
             }
             @if !layout.faults.is_empty() { text.name.minor x="10" y=(N(top + 13.0)) { "faults" } }
             @if layout.clients > 0 { text.name.minor x="10" y=(N(layout.clients_top + 10.0)) { "clients" } }
@@ -265,7 +265,7 @@ fn heal(at: Time, layout: &Layout) -> Markup {
     let x = layout.scale.place(at);
     html! {
         g.heal data-a=[layout.data(x)] data-y=[layout.data(0.0)] transform={ "translate(" (N(x)) " 0)" } data-t=[layout.time(at)] {
-            title { (milliseconds(at)) " ms: the heal phase begins: all faults have ended" }
+            title { (milliseconds(at)) " ms: recovery begins: all faults have ended" }
             path d={ "M0 " (N(layout.lanes_top - 4.0)) "V" (N(layout.lanes_bottom)) } {}
         }
     }
@@ -393,7 +393,7 @@ const CROSS: &str = "M-3 -3L3 3M-3 3L3 -3";
 fn sign(kind: MarkKind) -> Option<(&'static str, &'static str)> {
     match kind {
         MarkKind::Crash => Some(("M-5 -5L5 5M-5 5L5 -5", "crash")),
-        MarkKind::Lie => Some(("M0 -6L1.8 -1.8L6 0L1.8 1.8L0 6L-1.8 1.8L-6 0L-1.8 -1.8z", "lie told")),
+        MarkKind::Lie => Some(("M0 -6L1.8 -1.8L6 0L1.8 1.8L0 6L-1.8 1.8L-6 0L-1.8 -1.8z", "Byzantine mutation")),
         MarkKind::ViewStart => Some(("M-4 -5L5 0L-4 5z", "view starts")),
         MarkKind::Vote => Some(("M0 -5L5 4L-5 4z", "hands its log over")),
         MarkKind::Loss => Some(("M0 -5L5 0L0 5L-5 0z", "log or disk lost something")),

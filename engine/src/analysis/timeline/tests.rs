@@ -9,7 +9,7 @@ use crate::analysis::timeline::text::Show;
 use crate::analysis::timeline::{build, page, svg, text};
 use crate::stored::kmb::Failure;
 
-const ALL: Show = Show { messages: true, faults: true };
+const ALL: Show = Show { messages: true };
 
 fn repository(path: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(path)
@@ -163,7 +163,7 @@ fn a_dense_run_is_drawn_in_part_and_reports_what_is_missing() {
     assert!(texts(&document, "about")[0].contains(&words) && drawing.matches("<line").count() <= drawn);
     let text = text::render(&dense, 100, ALL);
     assert!(text.ends_with(&format!("{words}; --all-messages shows all\n")), "{text}");
-    let lanes = text::render(&dense, 100, Show { messages: false, faults: true });
+    let lanes = text::render(&dense, 100, Show { messages: false });
     assert!(!lanes.contains("--all-messages"), "no message is drawn there anyhow");
 }
 
@@ -207,8 +207,8 @@ fn the_text_of_a_small_failure() {
     timeline.keep_relevant();
     let text = |show| anstream::adapter::strip_str(&text::render(&timeline, 100, show)).to_string();
     expect_test::expect_file![repository("results/examples/view-led-twice.txt")].assert_eq(&text(ALL));
-    let plain = text(Show { messages: false, faults: false });
-    assert!(!plain.contains("action") && plain.lines().count() < 25, "{plain}");
+    let plain = text(Show { messages: false });
+    assert!(plain.contains("action") && plain.lines().count() < text(ALL).lines().count() / 2, "{plain}");
 }
 
 #[test]

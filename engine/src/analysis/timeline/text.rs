@@ -26,8 +26,6 @@ const TICKS: f64 = 12.0;
 pub struct Show {
     /// The single messages, below the lanes.
     pub messages: bool,
-    /// The faults, above the lanes.
-    pub faults: bool,
 }
 
 /// Renders the timeline in colour, `width` columns wide.
@@ -42,20 +40,16 @@ pub(super) fn without_heading(timeline: &Timeline, width: usize, show: Show) -> 
     let mut text = String::new();
     let plot = Plot::new(&timeline, width);
     plot.axis(&mut text);
-    if show.faults {
-        plot.faults(&timeline, &mut text);
-    }
+    plot.faults(&timeline, &mut text);
     for lane in &timeline.lanes {
         plot.lane(lane, &timeline, &mut text);
     }
     plot.moment(&timeline, &mut text);
     legend(&timeline, width, &mut text);
-    if show.faults {
-        not_due(&timeline.faults, &mut text);
-    }
+    not_due(&timeline.faults, &mut text);
     if show.messages && !timeline.lanes.is_empty() {
         text.push('\n');
-        ladder::render(&timeline, width, show.faults, &mut text);
+        ladder::render(&timeline, width, &mut text);
         if let Some(words) = timeline.thinned_words() {
             let _ = writeln!(text, "{words}; --all-messages shows all");
         }
@@ -71,7 +65,7 @@ pub(super) fn heading(timeline: &Timeline) -> String {
     let mut text = String::new();
     if let Some(finding) = &timeline.shown_finding() {
         let style = if finding.guaranteed { BAD } else { DOUBTFUL };
-        let beyond = if finding.guaranteed { "" } else { " (beyond the promise)" };
+        let beyond = if finding.guaranteed { "" } else { " (outside the fault model)" };
         let _ = writeln!(text, "{}: {}{beyond}", styled(style, &finding.invariant), finding.rule);
         let replicas: Vec<String> = finding.replicas.iter().map(|id| timeline.wording().machine(*id)).collect();
         let whom = if replicas.is_empty() { String::new() } else { format!(", {}", replicas.join(" and ")) };
@@ -111,7 +105,7 @@ fn style(state: State) -> Style {
 fn sign(kind: MarkKind) -> Option<(char, &'static str)> {
     match kind {
         MarkKind::Crash => Some(('X', "crash")),
-        MarkKind::Lie => Some(('*', "lie")),
+        MarkKind::Lie => Some(('*', "Byzantine mutation")),
         MarkKind::Vote => Some(('v', "vote")),
         MarkKind::Loss => Some(('?', "log or disk lost something")),
         MarkKind::ViewStart | MarkKind::Reject | MarkKind::Other => None,
@@ -201,7 +195,7 @@ impl Plot {
     }
 
     fn lane(&self, lane: &Lane, timeline: &Timeline, text: &mut String) {
-        let liar = if lane.liar { " lies" } else { "" };
+        let liar = if lane.liar { " Byz." } else { "" };
         let mut row = self.row(&format!("{:>2}{liar}", lane.replica));
         if !lane.liar {
             row.put(0, &shortened(&self.wording.machine(lane.replica), GUTTER - 1), Style::new());

@@ -1,7 +1,7 @@
 //! The entry point of the targets in `fuzz/`, for cargo-fuzz, AFL++ and other external fuzzers.
 //!
 //! A violation is saved as a `.kmb` file in `$VOPR_DATA_DIR` (or `./failures/`). Then the target panics, so that the
-//! fuzzer saves its own artifact as well. A run that ends at a known cause is neither. `VOPR_BUGS=name,name` switches planted
+//! fuzzer saves its own artifact as well. A run that ends at a known bug is neither. `VOPR_BUGS=name,name` switches planted
 //! bugs on; `VOPR_SYSTEM=name` and `VOPR_KNOWN=file` take the place of what a [`Setup`] has compiled in.
 //!
 //! If the system kills the process or hangs, the fuzzer keeps the input, and `artifacts.rs` makes a `.kmb` file of it.
@@ -244,7 +244,7 @@ impl RunningTarget {
                     docs/guides/campaigns.md says how to name one"
                 .to_string();
         }
-        let known = terminal::count(known.entries().len(), "known cause", "known causes");
+        let known = terminal::count(known.entries().len(), "known bug", "known bugs");
         format!("vopr: this tests {} {}, with {known}", system.name, system.version)
     }
 
@@ -324,7 +324,7 @@ impl Settings {
         if let RunResult::Violated(cause) = &run.result {
             panic!("{}", self.report(target, run, cause));
         } else if let Some(cut_off) = run.result.failing_cut_off() {
-            panic!("the run was cut off: {}", format::clipped(&cut_off.to_string()));
+            panic!("the run was not checked to its end: {}", format::clipped(&cut_off.to_string()));
         }
     }
 

@@ -10,7 +10,7 @@ use crate::base::{format, text};
 use crate::stored::known::Known;
 use crate::systems::{SystemEntry, default_system};
 
-/// The system and the known causes that are compiled into a fuzz target, since ClusterFuzz sets no variables.
+/// The system and the known bugs that are compiled into a fuzz target, since ClusterFuzz sets no variables.
 #[derive(Clone, Copy, Default)]
 pub struct Setup {
     system: Option<Compiled>,
@@ -49,17 +49,18 @@ impl Settings {
         format!("{command} repro INPUT --target {target} --system {}{bugs}", self.system.name)
     }
 
-    /// The line that says how to replay a failure file.
+    /// The lines that say how to explain and to replay a failure file.
     pub(super) fn replay_of_file(&self, file: &Path) -> String {
-        let Some(folder) = self.project.file.parent().filter(|_| self.project.command.is_some()) else {
-            return format!("to replay the failure: {} repro {}", self.command(), text::path_argument(file));
+        let (place, file) = match self.project.file.parent().filter(|_| self.project.command.is_some()) {
+            None => ("", file.into()),
+            Some(folder) => {
+                let whole = |_| path::absolute(file).unwrap_or(file.into());
+                (", in the project's folder", file.strip_prefix(folder).map_or_else(whole, PathBuf::from))
+            }
         };
-        let file =
-            file.strip_prefix(folder).map_or_else(|_| path::absolute(file).unwrap_or(file.into()), PathBuf::from);
+        let (command, file) = (self.command(), text::path_argument(&file));
         format!(
-            "to replay the failure, in the project's folder: {} repro {}",
-            self.command(),
-            text::path_argument(&file)
+            "to explain the failure{place}: {command} explain {file}\nto replay the failure{place}: {command} repro {file}"
         )
     }
 }
@@ -75,7 +76,7 @@ impl Setup {
         Setup { system: Some(Compiled::BuiltIn(name)), ..Setup::default() }
     }
 
-    /// With the known causes of that system: the text of their file (`include_str!`), and its name for errors.
+    /// With the known bugs of that system: the text of their file (`include_str!`), and its name for errors.
     #[must_use]
     pub fn known(self, name: &'static str, text: &'static str) -> Self {
         Setup { known: Some((name, text)), ..self }
@@ -103,7 +104,7 @@ impl Setup {
             (Some(name), _) => SystemEntry::find(name)?,
             (None, _) => default_system(),
         };
-        // The known causes of one system would hide the bugs of another.
+        // The known bugs of one system would hide the bugs of another.
         let is_about = |name: Option<&str>| name.or(compiled).unwrap_or(default_system().name) == system.name;
         let known = match (std::env::var_os("VOPR_KNOWN"), self.known) {
             (Some(file), _) if file.is_empty() => Known::default(),

@@ -41,7 +41,9 @@ pub(super) fn conclude(is_end: bool) -> bool {
     let are_enough = vacuity::is_too_many(tally.runs, tally.runs);
     let fails = are_enough && tally.violated == 0 && !Policy::Search.check(tally).is_green();
     if fails {
-        terminal::tell("vopr: these runs prove nothing, so this is no pass; `vopr run` shows what each scenario lacks");
+        terminal::tell(
+            "vopr: these runs are inconclusive, so this is no pass; `vopr run` shows what each scenario lacks",
+        );
     }
     fails
 }

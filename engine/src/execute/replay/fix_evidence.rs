@@ -87,7 +87,7 @@ impl Demands<'_> {
             self.operations.iter().enumerate().find(|(place, then)| today.get(*place) != Some(then))
         {
             let now = today.get(place).map_or("did not run".into(), |now| format!("is `{now}`"));
-            return Evidence::None(format!("step {} was `{then}`, and {now}", place + 1));
+            return Evidence::None(format!("operation {} was `{then}`, and {now}", place + 1));
         }
         self.of_faults(engine, &replay.case.actions)
     }

@@ -1,7 +1,7 @@
 //! Replays a failure file, and decides whether its bug is still there.
 //!
 //! A single run of the stored case can hide the bug in two ways. It can end early at another violation: at a rule that is newer
-//! than the file, or at a known cause. And it can take another course, if the simulator has changed. So the replay goes on past
+//! than the file, or at a known bug. And it can take another course, if the simulator has changed. So the replay goes on past
 //! those violations, tries the adapter's former behaviour, and tries other seeds. The stored rule is never ignored.
 //!
 //! "Fixed" needs a run that has put the bug to the test. For servers, whose runs change with every byte of their programs, it
@@ -71,8 +71,8 @@ impl Replayed {
     pub fn words(self) -> &'static str {
         match self {
             Replayed::Compared(comparison) => comparison.words(),
-            Replayed::Changed => "the simulator has changed: this plan may miss a bug that is still there",
-            Replayed::CutOff => "cut off: this run does not show whether a bug is there",
+            Replayed::Changed => "the simulator has changed: this test case may miss a bug that is still there",
+            Replayed::CutOff => "inconclusive: this run does not show whether a bug is there",
             Replayed::Undecided => "undecided: this replay does not show whether the bug is there",
         }
     }
@@ -93,7 +93,7 @@ pub struct Replay {
     pub former_bugs: Vec<&'static str>,
     /// How many other seeds were tried.
     pub other_seeds: u64,
-    /// Why the run was cut off or is undecided, if that is the verdict.
+    /// Why the run was not checked to its end or is undecided, if that is the verdict.
     pub cut_off: Option<String>,
     /// Whether the run is the one that an earlier revision stored. What it passed was then part of the failure from the start.
     is_earlier_step: bool,
@@ -119,7 +119,7 @@ impl Replay {
         check.exit_code(Asker::Replay)
     }
 
-    /// The known cause that explains the violation, if there is one.
+    /// The known bug that explains the violation, if there is one.
     pub fn known<'a>(&self, known: &'a Known) -> Option<&'a KnownBug> {
         let last = known.ends(&self.outcome).or_else(|| known.find(self.result.cause()?));
         let last = last.filter(|_| !self.persists_with_remedy);
@@ -222,7 +222,7 @@ impl<'a> Replayer<'a> {
         }
         // Any other file is that of a crash, and may have been minimized until it is too short for its marks.
         let needs_marks = self.kmb.digest.is_some() || self.is_plain_input;
-        let vacuous = needs_marks.then(|| format!("it is vacuous, since it did not show {missing:?}"));
+        let vacuous = needs_marks.then(|| format!("it is inconclusive, since it did not show {missing:?}"));
         fix_evidence::shows_nothing(replay).map(String::from).or(vacuous)
     }
 
@@ -373,7 +373,7 @@ impl<'a> Replayer<'a> {
             if has_changed && !self.can_show_fix(other_seeds > 0 || is_needless && self.has_room(0)) {
                 plain.verdict = Replayed::Changed;
             } else if ends_early && furthest.outcome.time < expected.at {
-                let why = "it cannot go on past a known cause, which comes before the violation in the file";
+                let why = "it cannot go on past a known bug, which comes before the violation in the file";
                 (plain.verdict, plain.cut_off) = (Replayed::CutOff, Some(why.to_string()));
             }
         }
@@ -448,7 +448,7 @@ impl<'a> Replayer<'a> {
         }
     }
 
-    /// The result of the engine's last run. It takes further runs only if a known cause depends on the faults that it needs.
+    /// The result of the engine's last run. It takes further runs only if a known bug depends on the faults that it needs.
     fn result_of(&self, engine: &Engine, case: &Case, outcome: &Outcome) -> RunResult {
         let system = engine.system();
         let broken = match RunResult::of(outcome, engine.cut_off(), self.known) {

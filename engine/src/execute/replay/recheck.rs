@@ -63,7 +63,7 @@ fn misfit(system: &SystemEntry, kmb: &Failure, then: Option<&Provenance>, today:
     }
     let place = today.ruled_out.iter().find(|place| then.is_none_or(|then| !then.ruled_out.contains(place)));
     if let Some(why) = place.and_then(|place| layout.lacks(kmb.case.actions[*place].what.fault())) {
-        return Some(format!("its plan cannot be carried out, since {why}"));
+        return Some(format!("its fault schedule cannot be carried out, since {why}"));
     }
     let needed = kmb.case.config.cluster.replicas.saturating_sub(layout.has_driver.into());
     let too_few = layout.nodes.filter(|nodes| *nodes < needed && then.is_none());

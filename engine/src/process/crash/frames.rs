@@ -15,7 +15,7 @@ use crate::cases::crash::CALLED_BY;
 
 /// A rule has so many frames.
 const TOP: usize = 3;
-/// Longer names and assertions are cut, in bytes, so that a rule fits into a list of known causes.
+/// Longer names and assertions are cut, in bytes, so that a rule fits into a list of known bugs.
 const NAME_MAX: usize = 48;
 const ASSERTION_MAX: usize = 80;
 /// A function that is on the stack so often is part of the recursion that overflowed it.

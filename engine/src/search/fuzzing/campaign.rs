@@ -84,7 +84,7 @@ pub struct Share {
     pub checks: Vec<u64>,
     /// How many runs saw each known violation that they ignore.
     pub ignored: Counts,
-    /// How many runs ended at each known cause.
+    /// How many runs ended at each known bug.
     pub known: Counts,
     /// In how many linearizability was not decided.
     pub undecided: u64,
@@ -215,7 +215,7 @@ impl Summary {
         self.shares.iter().map(|share| share.violated).sum()
     }
 
-    /// How many runs ended at each known cause.
+    /// How many runs ended at each known bug.
     pub fn known(&self) -> Counts {
         let mut sums = Counts::new();
         self.shares.iter().for_each(|share| counts::add(&mut sums, &share.known));

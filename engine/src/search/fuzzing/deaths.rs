@@ -1,7 +1,7 @@
 //! The deaths of workers in a campaign. The input of each kind of death is saved once, as violations are; the others are
 //! counted. An input of a corpus at which a worker died is shut out: no later worker runs it, so that it kills once.
 //!
-//! A crash with a known cause is no death: it counts as a run that ended at that cause.
+//! A crash with a known bug is no death: it counts as a run that ended at that cause.
 
 use sim::observers::cut_off::{CutOff, CutOffKind};
 

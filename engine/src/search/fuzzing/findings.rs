@@ -1,4 +1,4 @@
-//! Saves what a worker finds: a few failures of each new cause, and one run of each known cause.
+//! Saves what a worker finds: a few failures of each new cause, and one run of each known bug.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -28,7 +28,7 @@ pub(super) struct Findings {
     pub not_saved: Vec<BrokenRule>,
     /// The causes that this worker has found, with their scenarios.
     pub seen: BTreeMap<Cause, Vec<String>>,
-    /// The known causes that it has met.
+    /// The known bugs that it has met.
     pub met: BTreeSet<String>,
     /// The file of the present run, if that has stalled.
     pub stall: Option<PathBuf>,
@@ -81,7 +81,7 @@ impl Findings {
         Ok(Some(Report::Found(cause.clone(), self.save(run, rule, number)?)))
     }
 
-    /// The name of an earlier finding's file that shows this cause. It is replayed, since the system may have changed.
+    /// The name of an earlier finding's file that shows this signature. It is replayed, since the system may have changed.
     fn found_before(&self, cause: &Cause, run: &Run<'_>, inbox: Option<&Inbox>) -> Option<PathBuf> {
         let shows = |kmb: Failure| {
             kmb.is_reproduced_by(&run.outcome)

@@ -110,9 +110,9 @@ impl Campaign {
             files::unless_full(functions::begin(&self.output_directory, &programs)).map_err(failed)?;
             let had_others = files::unless_full(Ledger::begin(&self.output_directory, &target.name, &programs));
             if had_others
-                .map_err(|error| Error::io("write the tried pairs in", &self.output_directory, &error, OTHER))?
+                .map_err(|error| Error::io("write the tried faults in", &self.output_directory, &error, OTHER))?
             {
-                terminal::tell("the cluster has changed, so each fault is tried at each site again");
+                terminal::tell("the cluster has changed, so each fault is tried at each injection point again");
             }
         }
         Ok(())

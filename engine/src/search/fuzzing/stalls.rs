@@ -22,3 +22,17 @@ impl StallBudget {
         (expected as u64 / SHARE).max(EVENTS_MIN).saturating_sub(self.spent)
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn stalls_get_a_quarter_of_a_campaign() {
+        let left = |spent, progress| StallBudget { searched: 3_000_000, spent }.left(Some(progress));
+        assert_eq!(
+            [left(0, 1.0), left(0, 0.5), left(900_000, 1.0), left(2_000_000, 1.0)],
+            [1_000_000, 2_000_000, 100_000, 0]
+        );
+    }
+}

@@ -291,7 +291,7 @@ impl Workers<'_, '_> {
             }
             Report::Stalled(file) => {
                 let file = self.running.campaign.output_directory.join(file.file_name().unwrap_or_default());
-                let words = "the servers have stalled; vopr now finds out what that needs";
+                let words = "the servers have a liveness failure; vopr now finds out what that needs";
                 progress.tell(&format!("{}: {}", styled(BAD, words), text::replay(&file)));
             }
             Report::Found(cause, mut finding) => {
@@ -489,7 +489,7 @@ impl Workers<'_, '_> {
         let long = match (self.last_run.elapsed().as_secs(), awaited) {
             (LONG_RUN_SECONDS.., Some(awaited)) => format!("; a set-up waits for {awaited}"),
             (seconds @ LONG_RUN_SECONDS.., None) => {
-                format!("; no run has ended for {seconds} s, as when a stall is confirmed")
+                format!("; no run has ended for {seconds} s, as when a liveness failure is confirmed")
             }
             _ => String::new(),
         };

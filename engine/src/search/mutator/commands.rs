@@ -1,5 +1,5 @@
 //! A few fixed plans for each command of `[admin]`. Most published bugs of such commands need something after the command, and
-//! random plans seldom have that. Each plan ends with a restart of all nodes, since a server reads what a command has
+//! random fault schedules seldom have that. Each plan ends with a restart of all nodes, since a server reads what a command has
 //! written only when it starts.
 
 use std::collections::{BTreeSet, VecDeque};

@@ -26,7 +26,7 @@ const TOWARD: usize = 1;
 /// After so many stays on a trail, older ones count half.
 const STAYS_MAX: u64 = 32;
 
-/// The visits of a slot count so many times as long as all of them ended at known causes.
+/// The visits of a slot count so many times as long as all of them ended at known bugs.
 const DOOMED_WEIGHT: u32 = 8;
 
 /// A moment in the run of an input.
@@ -47,7 +47,7 @@ struct Slot {
     faults: u16,
     /// The index of its place in its trail.
     place: Option<u16>,
-    /// Whether the run of its place ended at a known cause, which it may be unable to avoid from there.
+    /// Whether the run of its place ended at a known bug, which it may be unable to avoid from there.
     doomed: bool,
 }
 
@@ -101,7 +101,7 @@ impl Default for Frontier {
 
 impl Frontier {
     /// Records that the run of an input reached these slots. Returns whether it was the first at one. The run becomes the place of
-    /// a slot only if `moments` says when it was there. It is `doomed` if it ended at a known cause, which shortens the stay that
+    /// a slot only if `moments` says when it was there. It is `doomed` if it ended at a known bug, which shortens the stay that
     /// it belongs to.
     pub(super) fn saw(&mut self, input: &Rc<[u8]>, reached: &[u32], moments: &[Moment], doomed: bool) -> bool {
         if let Some(current) = self.current.as_mut().filter(|current| current.tried) {
@@ -247,7 +247,7 @@ mod tests {
             frontier.saw(&Rc::from(*b"doomed again"), &[PROPERTY], &moment(0), true);
             plans += 1;
         }
-        assert!(plans < STAY / 2, "{plans} plans went on from a place that leads to a known cause");
+        assert!(plans < STAY / 2, "{plans} plans went on from a place that leads to a known bug");
     }
 
     #[test]

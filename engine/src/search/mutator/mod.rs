@@ -183,7 +183,7 @@ impl Mutator {
         }
     }
 
-    /// One that makes only random plans.
+    /// One that makes only random fault schedules.
     pub(crate) fn without_feedback(choice: &Choice) -> Self {
         Mutator { without: WITH_FEEDBACK.into(), ..Mutator::new(choice) }
     }
@@ -223,7 +223,7 @@ impl Mutator {
         self
     }
 
-    /// Records the engine's last run, which was that of this input and may have ended at a known cause.
+    /// Records the engine's last run, which was that of this input and may have ended at a known bug.
     pub(crate) fn saw_run(&mut self, input: &[u8], engine: &Engine, is_known: bool) {
         let (input, steps) = split_input(input);
         // The variants of a vacuous run would mostly be vacuous, too.
@@ -260,8 +260,8 @@ impl Mutator {
         self.charge(events);
     }
 
-    /// The same for a run that ended at a known cause. The search goes on from the states that it reached, but spends its time on
-    /// inputs that get past known causes: most changes of this one would end where it did.
+    /// The same for a run that ended at a known bug. The search goes on from the states that it reached, but spends its time on
+    /// inputs that get past known bugs: most changes of this one would end where it did.
     pub fn saw_known(&mut self, input: &[u8], reached: &[u32], moments: &[Moment], events: u64) {
         self.was_new = self.frontier.saw(&Rc::from(input), reached, moments, true);
         self.charge(events);

@@ -1,7 +1,7 @@
 //! The search of a comparison of libraries. An input whose runs differ between the builds is a *parent*, and most further
 //! inputs go on from its first differing observation. That needs no instrumentation.
 //!
-//! Without a parent, the inputs are random plans. So they are if most runs differ, since a difference then points nowhere.
+//! Without a parent, the inputs are random fault schedules. So they are if most runs differ, since a difference then points nowhere.
 
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
@@ -29,7 +29,7 @@ struct Parent<'a> {
 }
 
 pub(super) struct Directed<'a> {
-    /// The target of the random plans.
+    /// The target of the random fault schedules.
     target: &'a Target,
     mutators: BTreeMap<&'a str, Mutator>,
     parents: Vec<Parent<'a>>,

@@ -137,7 +137,7 @@ impl Regress<'_> {
             }
             // A plan that mostly failed anyway has not been broken by the change.
             let is_doubled = side == Side::Before || rates.now > 2 * rates.before;
-            // Behind a known cause, a fix also changes which plans reach an older bug, so the rates decide nothing.
+            // Behind a known bug, a fix also changes which plans reach an older bug, so the rates decide nothing.
             if is_expected || !is_doubled || !signs.is_promising() || case.checks.is_selective() {
                 break;
             }

@@ -37,7 +37,7 @@ impl Signs {
     }
 }
 
-/// The virtual time at which a run took a wrong step. A stall has no such time: it is reported long after it began.
+/// The simulated time at which a run took a wrong step. A stall has no such time: it is reported long after it began.
 pub(super) fn wrong_at(run: &Judged) -> Option<sim::Time> {
     run.violation.as_ref().filter(|violation| !is_absence(&violation.invariant)).map(|violation| violation.at)
 }

@@ -34,7 +34,7 @@ pub(super) struct Flip {
     pub case: Case,
     pub origin: Origin,
     pub results: [Judged; 2],
-    /// The runs of the case up to their first violations. They differ from `results` if the case goes on past known causes.
+    /// The runs of the case up to their first violations. They differ from `results` if the case goes on past known bugs.
     pub first: [Judged; 2],
 }
 

@@ -25,7 +25,7 @@ pub(super) fn read(store: &Store, name: &str) -> io::Result<Got> {
     let Got::Bytes(bytes) = &got else { return Ok(got) };
     Ok(match Failure::decode(bytes).map(|kmb| layout::findings_of(&kmb)) {
         Ok(own) if own.iter().any(|own| own == name || layout::minimized(own) == name) => got,
-        Ok(_) => Got::Unreadable("of another system or cause than its name says".to_string()),
+        Ok(_) => Got::Unreadable("of another system or signature than its name says".to_string()),
         // The advice after the reason is for a file of the user's own.
         Err(error) => {
             Got::Unreadable(error.to_string().split([';', '(']).next().unwrap_or_default().trim().to_string())

@@ -1,6 +1,6 @@
 //! Three nodes of Kimberlite as it ships, and the driver that vopr runs against them. `cluster.toml` has the commands.
 //!
-//! A witness in each node reports its links and its replica. So the driver knows what the cluster owes while a fault
+//! A witness in each node reports its links and its replica. So the driver knows what the cluster guarantees while a fault
 //! lasts, and can tell a known bug by its traces.
 
 mod client;

@@ -1,7 +1,7 @@
 //! Keeps known bugs from ending runs early, and from hiding other bugs.
 //!
 //! A *hazard* is a feature of a request that the published server gets wrong, and has a rule of its own. The list of
-//! known causes decides how often it is tried:
+//! known bugs decides how often it is tried:
 //!
 //! - If the list lacks the rule, as often as any other feature.
 //! - If the list has it, only after all other checks of a run.

@@ -61,7 +61,7 @@ pub(in crate::cluster) struct Steps {
     /// The machines on which a process has asked for a step, until one has exited after the last step.
     pub unfinished: ReplicaSet,
     pub is_done: bool,
-    /// If the driver has ended after its last step without the checks that it states then: the depth of their answers.
+    /// If the driver has ended after its last operation without the checks that it states then: the depth of their answers.
     pub lacks_last_checks: Option<u8>,
     /// The nodes that have ended after their last step without the checks that they state in a dry run.
     pub unchecked: ReplicaSet,
@@ -432,7 +432,7 @@ impl Service for Checks {
                 ("a process does not exit after its last step", format!("{} had not exited with 0", name(id)))
             }
             (Some(Lack::Steps(id)), _) => {
-                ("a process stops before its last step", format!("{} had not asked for the next step", name(id)))
+                ("a process stops before its last step", format!("{} had not asked for the next operation", name(id)))
             }
             (Some(Lack::CheckAfterRestart(id)), _) => {
                 ("no check held after the last restart", format!("{} had stated no check since its restart", name(id)))

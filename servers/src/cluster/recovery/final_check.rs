@@ -1,4 +1,4 @@
-//! The command `final` has to succeed after the calm period. It also tests a failover that nothing else has tested.
+//! The command `final` has to succeed after quiescence. It also tests a failover that nothing else has tested.
 
 use std::rc::Rc;
 

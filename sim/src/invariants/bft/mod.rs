@@ -50,7 +50,7 @@ pub const SENTENCES: [(&str, &str); 6] = [
     (ACCOUNTABILITY, "Accountability: evidence names no correct replica, and a fork convicts a third of the weight."),
     (
         PROGRESS,
-        "Progress: once the network is timely, each correct replica decides a new height, whatever the liars send.",
+        "Progress: once the network is timely, each correct replica decides a new height, whatever Byzantine replicas send.",
     ),
 ];
 
@@ -207,7 +207,7 @@ impl Bft {
             at,
             event,
             replicas: set([id]),
-            expected: format!("{id} has {} decisions by the end of the heal phase", self.goal),
+            expected: format!("{id} has {} decisions by the end of recovery", self.goal),
             seen: format!("it is at height {height}, round {round}"),
         }))
     }

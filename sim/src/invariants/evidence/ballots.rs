@@ -1,6 +1,6 @@
 //! Paxos: the [diagnosis](crate::invariants::diagnosis) of replicas that stay out of a ballot in which a quorum serves.
 //!
-//! A diagnosis is never a violation by itself. Lists of known causes store these words, so they never change.
+//! A diagnosis is never a violation by itself. Lists of known bugs store these words, so they never change.
 
 use crate::base::ids::{ReplicaId, ReplicaSet};
 use crate::config::spec::Cluster;

@@ -1,6 +1,6 @@
 //! Raft: the [diagnosis](crate::invariants::diagnosis) of a stall, from the logs, members and links of the replicas.
 //!
-//! A diagnosis is never a violation by itself. Lists of known causes store these words, so they never change.
+//! A diagnosis is never a violation by itself. Lists of known bugs store these words, so they never change.
 
 use crate::base::ids::{REPLICAS_MAX, ReplicaId, ReplicaSet};
 use crate::config::membership::{Configuration, lacking, quorum};

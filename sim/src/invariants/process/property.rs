@@ -26,7 +26,7 @@ pub(in crate::invariants) struct Properties;
 impl Invariant for Properties {
     const NAME: &'static str = NAME;
     const SENTENCE: &'static str =
-        "Property: what the source of the system says of itself holds (`always!`, `unreachable!`).";
+        "Assertions: what the source of the system says of itself holds (`always!`, `unreachable!`).";
     const INTERESTS: u128 = INTERESTS;
 }
 

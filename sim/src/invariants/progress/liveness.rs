@@ -1,4 +1,4 @@
-//! Liveness: after all faults have ended, the cluster answers every request and converges within the heal phase.
+//! Liveness: after all faults have ended, the cluster answers every request and converges in the time for recovery.
 //!
 //! The cluster has converged if every request of a live client session is answered, every client that registered has a
 //! session, and every requested change of the membership is in force or refused. In addition, every correct member of
@@ -35,8 +35,7 @@ pub(in crate::invariants) struct Liveness;
 
 impl Invariant for Liveness {
     const NAME: &'static str = NAME;
-    const SENTENCE: &'static str =
-        "Liveness: after all faults have ended, the cluster answers every request and converges within the heal phase.";
+    const SENTENCE: &'static str = "Liveness: after all faults have ended, the cluster answers every request and converges in the time for recovery.";
     const INTERESTS: u128 = 0;
     const ABSENCE: bool = true;
 }
@@ -146,7 +145,7 @@ pub(crate) fn unserved(
     cluster_view: &ClusterView,
 ) -> Violation {
     let (rule, expected) = if is_final {
-        ("a final read is not answered", "the final reads succeed after the calm period")
+        ("a final read is not answered", "the final reads succeed after quiescence")
     } else {
         (unanswered(cluster_view), "operations succeed once the faults have ended")
     };

@@ -107,7 +107,7 @@ impl CommitQuorum {
             NAME,
             "committed without a quorum",
             format!("a quorum of the members {part} acknowledges op {op} in view {view} before it is committed"),
-            format!("{} committed it when {now} had acknowledged it there or lie", context.id),
+            format!("{} committed it when {now} had acknowledged it there or are Byzantine", context.id),
         )
     }
 }

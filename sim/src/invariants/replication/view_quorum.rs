@@ -111,7 +111,7 @@ impl ViewQuorum {
             NAME,
             "a view was left without a quorum",
             format!("{quorum} replicas want view {view} before the first leaves for it"),
-            format!("{} left for it when {wanting} had wanted it or lie", context.id),
+            format!("{} left for it when {wanting} had wanted it or are Byzantine", context.id),
         )
     }
 
@@ -136,7 +136,7 @@ impl ViewQuorum {
             NAME,
             "a view started without a quorum",
             format!("a quorum of the members {part} votes for view {view} before it starts"),
-            format!("{} started it when {votes} had voted for it or lie", context.id),
+            format!("{} started it when {votes} had voted for it or are Byzantine", context.id),
         )
     }
 }

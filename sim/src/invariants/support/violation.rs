@@ -10,7 +10,7 @@ pub struct Violation {
     pub invariant: &'static str,
     /// The time of the violation.
     pub rule: &'static str,
-    /// When, in virtual time.
+    /// When, in simulated time.
     pub at: Time,
     /// The event of the run, from 1.
     pub event: u64,

@@ -3,7 +3,7 @@
 //!
 //! It accepts all reports of replicas as true, including those of liars, since a liar runs the ordinary code and only
 //! its messages are changed. Only correct replicas extend the committed log. It reports no violations: contradictory
-//! observations are applied as far as possible, since the run continues after a violation beyond the promise.
+//! observations are applied as far as possible, since the run continues after a violation outside the fault model.
 
 use educe::Educe;
 

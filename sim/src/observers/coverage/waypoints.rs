@@ -32,7 +32,7 @@ waypoints! {
     CrashesInARow "crashes_in_a_row": "crashes of a replica without being normal in between";
     ViewsWithoutCommit "views_without_commit": "views since the last committed op";
     MissingCopies "missing_copies": "replicas that lack the last committed op, after one of them lost entries";
-    Lies "lies": "lies that were sent";
+    Lies "lies": "Byzantine messages that were sent";
     Checkpoints "checkpoints": "checkpoints";
     Transfers "transfers": "states that replicas installed from others";
     Reconfigurations "reconfigurations": "changes of the members that replicas saw completed";

@@ -268,7 +268,7 @@ action_kinds! {
         /// The replicas that exchange messages with the second instance only.
         side: ReplicaSet = Replicas,
         duration: Time = Duration,
-    } => Twins, "run the liar twice, once for {} only, for {}", replicas(side), time(duration);
+    } => Twins, "run the Byzantine replica twice, once for {} only, for {}", replicas(side), time(duration);
     /// Asks the primary once to hand its leadership over to the target. Only for systems that can (`System::FAULTS`).
     35 once Transfer {
         /// The replica that is to lead.
@@ -290,7 +290,7 @@ action_kinds! {
     38 once Branch {
         /// Selects the new random decisions; 0 keeps the old ones.
         draws: u16 = Draws,
-    } => Branch, "begin the next part of the plan{}", anew(draws);
+    } => Branch, "begin the next part of the schedule{}", anew(draws);
     /// Begins the heal phase now, and clients send no new requests. The run ends as soon as the cluster has converged.
     39 once Heal => Heal, "end all faults and the workload";
     /// Cuts one link, in one direction.
@@ -340,7 +340,7 @@ action_kinds! {
     /// Arms a derived lie for the liars. Only for systems with `System::DERIVED_LIES`.
     47 once Falsify (lie: DerivedLie = Derived) => Falsification, "{lie}";
     /// Makes the liars of a BFT system forget their votes and locks (`System::forget`).
-    48 once Amnesia => Amnesia, "let the liars forget what they have signed";
+    48 once Amnesia => Amnesia, "let the Byzantine replicas forget what they have signed";
     /// Changes the validators of a BFT system, from the first height on that no replica has begun.
     49 once Weigh {
         /// The weight of each replica.

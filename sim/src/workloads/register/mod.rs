@@ -343,7 +343,7 @@ impl Register {
         }
         if history[last].is_final {
             witness = witness
-                .because(format!("#{last} is a final read, so it comes after the operations before the calm period."));
+                .because(format!("#{last} is a final read, so it comes after the operations before quiescence."));
         }
         witness.into()
     }

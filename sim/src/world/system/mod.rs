@@ -125,7 +125,7 @@ pub trait System: Sized + 'static {
     const EXEMPT: &'static [(&'static str, &'static str)] = &[];
 
     /// The rules, each as `invariant: rule`, that judge one step of a replica only by what that replica holds and has received.
-    /// A known bug elsewhere in the cluster cannot break such a rule, so runs go on past known causes and check these rules.
+    /// A known bug elsewhere in the cluster cannot break such a rule, so runs go on past known bugs and check these rules.
     /// An unknown invariant or rule is an error. List the rules of your own invariants in [`crate::Invariant::RULES`].
     const LOCAL_RULES: &'static [&'static str] = &[];
 

@@ -302,7 +302,7 @@ bugs! {
         in "repair_budget" ["repair_sync_timeout"];
     StartViewFromAnyone "start-view-from-anyone":
         "a backup accepts a StartView from any sender, without checking its proof",
-        caught by ["view_quorum", "vsr_agreement"], from "Kimberlite Bug #6, as a liar uses it",
+        caught by ["view_quorum", "vsr_agreement"], from "Kimberlite Bug #6, as a Byzantine replica uses it",
         in "byzantine_start_view" ["byzantine_leader_race"];
     TenantMixedUp "tenant-mixed-up":
         "a read that finds nothing in its own tenant's data looks into the first tenant's",
@@ -453,8 +453,8 @@ bugs! {
         caught by ["view_quorum"], from "classic",
         in "byzantine_start_view" ["byzantine_leader_race"];
     OneLiarExpected "one-liar-expected":
-        "a new primary takes an entry for certain if two replicas have it, although two may lie",
-        caught by ["vsr_view_change_safety", "vsr_agreement"], from "Kimberlite Bug #5, as two liars use it",
+        "a new primary takes an entry for certain if two replicas have it, although two may be Byzantine",
+        caught by ["vsr_view_change_safety", "vsr_agreement"], from "Kimberlite Bug #5, as two Byzantine replicas use it",
         in "byzantine_dvc" ["byzantine_malicious_view_change"];
     EquivocationIgnored "equivocation-ignored":
         "a backup that has two entries for one position, both signed by its primary, goes on following it",
@@ -485,11 +485,11 @@ bugs! {
         caught by ["state_transfer", "liveness"], from "found here by combined",
         in "reconfiguration" [];
     StateOfOneBelieved "state-of-one-believed":
-        "where replicas may lie, a replica that needs a state believes that of a single one",
+        "where replicas may be Byzantine, a replica that needs a state believes that of a single one",
         caught by ["state_transfer", "commit_quorum"], from "classic",
         in "combined" ["combined"];
     LogStartUnproven "log-start-unproven":
-        "where replicas may lie, a log in a DoViewChange or StartView may begin after any entry",
+        "where replicas may be Byzantine, a log in a DoViewChange or StartView may begin after any entry",
         caught by ["commit_quorum"], from "classic",
         in "combined" ["combined"];
     LossRecordedForEver "loss-recorded-for-ever":
@@ -533,7 +533,7 @@ bugs! {
         caught by ["livelock", "resource_limits"], from "found here by combined",
         in "reconfiguration" ["reconfig_during_partition"];
     FalseStartKept "false-start-kept":
-        "a backup keeps the log with which a liar has started the view for it alone",
+        "a backup keeps the log with which a Byzantine replica has started the view for it alone",
         caught by ["liveness"], from "found here by combined",
         in "byzantine_start_view" [];
     StateOfLaterView "state-of-later-view":
@@ -585,7 +585,7 @@ bugs! {
         caught by ["liveness"], from "found here by the benchmark of mutants",
         in "swarm" [];
     UnknownSessionIgnored "unknown-session-ignored":
-        "a backup from which a lying primary has hidden a session sees no stall when that session's request waits",
+        "a backup from which a Byzantine primary has hidden a session sees no stall when that session's request waits",
         caught by ["liveness"], from "found here by repeating faults",
         in "swarm" [];
     OwnCheckpointAwaited "own-checkpoint-awaited":
@@ -593,19 +593,19 @@ bugs! {
         caught by ["liveness"], from "found here by repeating faults",
         in "swarm" [];
     LeftoverComesBack "leftover-comes-back":
-        "after a lost write, a restart believes the other entry that a lying primary had sent for that op",
+        "after a lost write, a restart believes the other entry that a Byzantine primary had sent for that op",
         caught by ["corruption_detection"], from "found here by repeating faults",
         in "swarm" [];
     MisledLogCutTooFar "misled-log-cut-too-far":
-        "a backup that a liar has misled cuts its log back to before the beginning of the log that replaces it",
+        "a backup that a Byzantine replica has misled cuts its log back to before the beginning of the log that replaces it",
         caught by ["vsr_prefix_property"], from "found here by repeating faults",
         in "swarm" [];
     EquivocationNeverCompared "equivocation-never-compared":
-        "a backup that holds a liar's other entry ignores the log of the view, which would prove the lie",
+        "a backup that holds a Byzantine replica's other entry ignores the log of the view, which would expose it",
         caught by ["liveness"], from "found here by repeating faults",
         in "swarm" [];
     SecondStartNotRecorded "second-start-not-recorded":
-        "a restarted backup takes a liar's longer start of the same view, and its superblock keeps the first",
+        "a restarted backup takes a Byzantine replica's longer start of the same view, and its superblock keeps the first",
         caught by ["vsr_recovery_safety"], from "found here by repeating faults",
         in "swarm" [];
 }

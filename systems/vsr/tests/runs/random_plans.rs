@@ -1,4 +1,4 @@
-//! The reference protocol under random plans: random bytes, decoded like a fuzzer's. Nothing that is owed may break,
+//! The reference protocol under random fault schedules: random bytes, decoded like a fuzzer's. Nothing that is owed may break,
 //! and the cluster has to answer every request after it has healed.
 
 use sim::{Action, Case, Config, ReplicaSet, RunOptions, Verdict, World};

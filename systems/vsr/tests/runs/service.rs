@@ -1,4 +1,4 @@
-//! The service that clients get from the reference protocol, in virtual time: the yardstick, and what faults and
+//! The service that clients get from the reference protocol, in simulated time: the yardstick, and what faults and
 //! background work cost. A change of the protocol that makes it slower changes these figures.
 
 use expect_test::expect;

@@ -156,7 +156,7 @@ impl<'a> Report<'a> {
         let liars = if case.liars.is_empty() {
             String::new()
         } else {
-            format!(", of which {} may lie", format::replicas(case.liars))
+            format!(", of which {} may be Byzantine", format::replicas(case.liars))
         };
         let quorums = format!(
             "; {} make a replication quorum, {} a view change quorum",

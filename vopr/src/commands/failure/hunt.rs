@@ -76,7 +76,7 @@ impl Shown {
             Shown::Other => ("other_violation", "another violation"),
             Shown::Nothing => ("no_violation", "no violation"),
             Shown::Changed => ("simulator_changed", "no violation, but the simulator has changed"),
-            Shown::CutOff => ("cut_off", "the run was cut off"),
+            Shown::CutOff => ("cut_off", "the run was not checked to its end"),
             Shown::Undecided => ("undecided", "no violation, but the run has not tested the bug"),
             Shown::Died => ("died", "the process died"),
             Shown::NotBuilt => ("not_built", "Cargo cannot build or choose it, see above"),

@@ -35,7 +35,7 @@ pub(crate) struct Arguments {
     /// The order in which the removal of actions is tried
     #[arg(long, value_enum, default_value_t = Strategy::Delta)]
     strategy: Strategy,
-    /// Write the minimized case to this file [default: FILE with the extension .min.kmb]
+    /// Write the minimized test case to this file [default: FILE with the extension .min.kmb]
     #[arg(long, value_name = "FILE")]
     output: Option<PathBuf>,
     /// Stop after this time, such as 60s or 5m [default: no limit]
@@ -56,7 +56,7 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
         None if file.starts_with("/dev") => {
             let file = format::path(file);
             return Err(Error::usage(format!(
-                "{file} is no file that another can lie beside; say with --output where the smaller case goes"
+                "{file} is no file that another can lie beside; say with --output where the smaller test case goes"
             )));
         }
         None => file.with_extension("min.kmb"),
@@ -153,7 +153,7 @@ impl Printed for Report<'_> {
         };
         line("actions", before.actions.len() as u64, after.actions.len() as u64);
         if let [Some(before), Some(after)] = self.steps() {
-            line("steps", before, after);
+            line("operations", before, after);
         }
         if sends_requests(after) {
             line("requests", before.config.workload.requests.into(), after.config.workload.requests.into());

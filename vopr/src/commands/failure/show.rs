@@ -29,16 +29,16 @@ use engine::systems::{Engine, SystemEntry};
 pub(crate) struct Arguments {
     /// The .kmb file
     file: PathBuf,
-    /// Replay the case, and print every observation
+    /// Replay the test case, and print every observation
     #[arg(long)]
     events: bool,
-    /// Replay the case, and count the protocol states that it reaches, by region of the coverage map
+    /// Replay the test case, and count the protocol states that it reaches, by region of the coverage map
     #[arg(long)]
     coverage: bool,
-    /// Replay the case, and count how often each invariant is checked
+    /// Replay the test case, and count how often each invariant is checked
     #[arg(long)]
     invariants: bool,
-    /// Print the whole configuration, the marks and the raw input. Replay the case, and print the outcome of each action
+    /// Print the whole configuration, the coverage goals and the raw input. Replay the test case, and print the outcome of each action
     #[arg(long)]
     detailed: bool,
     #[command(flatten)]
@@ -141,7 +141,7 @@ fn human(kmb: &Failure, clock: Clock, engine: Option<&Engine>, (is_vacuous, has_
         line("symptoms", symptoms.join(", "));
     }
     if let Some(steps) = case.steps.as_ref() {
-        line("steps", steps.len().to_string());
+        line("operations", steps.len().to_string());
     }
     let liars = if case.liars.is_empty() { "none".to_string() } else { format::replicas(case.liars) };
     let members = match cluster.size() {
@@ -150,7 +150,7 @@ fn human(kmb: &Failure, clock: Clock, engine: Option<&Engine>, (is_vacuous, has_
     };
     let wording = engine::systems::wording(&case.system);
     let replicas = wording.cluster(cluster.replicas);
-    let liars = if case.system == system_file::SYSTEM { String::new() } else { format!(", liars: {liars}") };
+    let liars = if case.system == system_file::SYSTEM { String::new() } else { format!(", Byzantine: {liars}") };
     let cluster = format!("{replicas}{members}{}{liars}", description::quorums(case));
     line("cluster", wording.text(&cluster));
     if rust_test.is_none() {
@@ -177,15 +177,19 @@ fn human(kmb: &Failure, clock: Clock, engine: Option<&Engine>, (is_vacuous, has_
     text.push_str(&description::withdrawn(case));
     match &kmb.expected {
         None if let Some(cut_off) = engine.and_then(Engine::cut_off) => {
-            let _ = writeln!(text, "violation  none: the run is cut off: {}", format::printable(&cut_off.to_string()));
+            let _ = writeln!(
+                text,
+                "violation  none: the run is not checked to its end: {}",
+                format::printable(&cut_off.to_string())
+            );
         }
-        None if is_vacuous => text.push_str("violation  none: the run missed a mark\n"),
+        None if is_vacuous => text.push_str("violation  none: the run missed a coverage goal\n"),
         None if kmb.digest.is_some() && has_held => {
             text.push_str("violation  none: the run passes\n");
         }
         None if kmb.digest.is_some() => text.push_str("violation  none was recorded; `vopr repro` gives the verdict\n"),
         None => text.push_str(
-            "violation  none: the case was saved without a run, or the system under test or vopr died at it\n",
+            "violation  none: the test case was saved without a run, or the system under test or vopr died at it\n",
         ),
         Some(violation) => {
             let _ = write!(text, "violation  {}", finding::of_run(violation, kmb.step.as_deref(), wording, clock));
@@ -204,7 +208,7 @@ fn regions(engine: &Engine) -> impl Iterator<Item = (&'static str, usize, u32)> 
 }
 
 fn details(kmb: &Failure, clock: Clock, text: &mut String) {
-    let _ = writeln!(text, "marks      {:?}", kmb.case.marks);
+    let _ = writeln!(text, "goals      {:?}", kmb.case.marks);
     text.push_str("settings\n");
     for setting in kmb.case.config.settings() {
         let _ = writeln!(text, "    {:<28} {}", setting.name, clock.setting(&setting));

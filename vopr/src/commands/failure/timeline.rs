@@ -32,10 +32,7 @@ pub(crate) struct Arguments {
     /// Show all messages; by default, a kind with too many messages shows only those nearest to the violation
     #[arg(long)]
     all_messages: bool,
-    /// Show the faults of the plan; pictures always contain them
-    #[arg(long)]
-    show_faults: bool,
-    /// Only what happened from A to B of virtual time: 350 (milliseconds), 375.058ms, 1.2s
+    /// Only what happened from A to B of simulated time: 350 (milliseconds), 375.058ms, 1.2s
     #[arg(long, num_args = 2, value_names = ["A", "B"], value_parser = parse_moment)]
     time_range: Option<Vec<Time>>,
     /// Only these replicas, separated by commas
@@ -59,7 +56,7 @@ fn run_here(common: &Common, arguments: &Arguments, file: Option<(&Path, Medium)
     let outcome = printed::recorded(|| engine.run(&kmb.case, RunOptions::RECORDED))?;
     let mut drawings = Drawings::of(kmb, &engine, &outcome);
     if kmb.expected.is_some() && !drawings.timeline.finding.as_ref().is_some_and(|finding| finding.guaranteed) {
-        terminal::tell("the run breaks nothing that is owed any more; this is its timeline all the same");
+        terminal::tell("the run breaks nothing that is still guaranteed; this is its timeline all the same");
     }
     let clock = Clock::of_run(&engine);
     select(&mut drawings, clock, arguments)?;
@@ -70,7 +67,7 @@ fn run_here(common: &Common, arguments: &Arguments, file: Option<(&Path, Medium)
     if !common.verbose && !arguments.all_messages {
         drawings.timeline.thin(TOLD_APART);
     }
-    let show = Show { messages: arguments.show_messages, faults: arguments.show_faults };
+    let show = Show { messages: arguments.show_messages };
     if let Some((path, medium)) = file {
         let text = match medium {
             Medium::Text => arguments.picture.plain(|width| drawings.text(width, show)),
@@ -127,9 +124,9 @@ fn compact(timeline: &Timeline, clock: Clock) -> String {
     )
 }
 
-/// Parses a point in virtual time, with decimals down to the nanosecond. Without a unit it is in milliseconds.
+/// Parses a point in simulated time, with decimals down to the nanosecond. Without a unit it is in milliseconds.
 fn parse_moment(text: &str) -> Result<Time, String> {
-    let error = || "a virtual time such as 350 (milliseconds), 375.058ms or 1.2s is needed".to_string();
+    let error = || "a simulated time such as 350 (milliseconds), 375.058ms or 1.2s is needed".to_string();
     let units = [("ns", 0), ("us", 3), ("ms", 6), ("s", 9)];
     let unit = units.iter().find_map(|(unit, digits)| Some((text.strip_suffix(unit)?, *digits)));
     let (number, digits) = unit.unwrap_or((text, 6));

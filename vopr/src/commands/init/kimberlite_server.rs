@@ -11,7 +11,7 @@ macro_rules! template {
     };
 }
 
-/// A list of known causes that has those of one of vopr's lists.
+/// A list of known bugs that has those of one of vopr's lists.
 pub(super) fn known(list: &str) -> String {
     template!("extension.toml").replace("@LIST@", list)
 }

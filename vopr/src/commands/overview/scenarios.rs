@@ -21,7 +21,7 @@ pub(crate) struct Arguments {
     /// List only scenarios whose name or description contains this text
     #[arg(long, value_name = "TEXT")]
     filter: Option<String>,
-    /// List only the scenarios of this phase; phase 11 has further attacks, mostly on BFT consensus
+    /// List only the scenarios of this group; group 11 has further attacks, mostly on BFT consensus
     #[arg(long, value_name = "N")]
     phase: Option<u8>,
     /// Describe each scenario
@@ -131,7 +131,7 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
             terminal::print(&format!("{}{others} lists the scenarios for replicated logs.\n", neutral_table()))?;
         }
         Format::Human => {
-            let mut table = Table::new(["scenario", "phase", "faults"]);
+            let mut table = Table::new(["scenario", "group", "faults"]);
             for entry in &entries {
                 table.add_row([entry.name, &entry.phase.to_string(), entry.faults]);
             }
@@ -150,14 +150,14 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
 fn described(entries: &[ScenarioRow]) -> String {
     let mut text = String::new();
     for entry in entries {
-        let _ = writeln!(text, "{}: {} (phase {})", entry.name, entry.title, entry.phase);
+        let _ = writeln!(text, "{}: {} (group {})", entry.name, entry.title, entry.phase);
         let _ = writeln!(text, "    {}", entry.description);
         let _ = writeln!(text, "    faults: {}", entry.faults);
         if !entry.invariants.is_empty() {
             let _ = writeln!(text, "    invariants: {}", entry.invariants.join(", "));
         }
         if !entry.marks.is_empty() {
-            let _ = writeln!(text, "    proves nothing without: {}", entry.marks.join(", "));
+            let _ = writeln!(text, "    inconclusive without: {}", entry.marks.join(", "));
         }
         if !entry.targets.is_empty() {
             let _ = writeln!(text, "    fuzz targets: {}", entry.targets.join(", "));
@@ -175,11 +175,11 @@ fn targets() -> String {
 }
 
 fn neutral_table() -> String {
-    let mut table = Table::new(["neutral scenario", "faults"]);
+    let mut table = Table::new(["generic scenario", "faults"]);
     for scenario in Scenario::neutral() {
         table.add_row([scenario.name, scenario.faults]);
     }
     format!(
-        "{table}\nThe neutral scenarios are the default for servers. For another system, name one with --scenario.\n"
+        "{table}\nThe generic scenarios are the default for servers. For another system, name one with --scenario.\n"
     )
 }

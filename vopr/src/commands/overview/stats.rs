@@ -37,7 +37,7 @@ const PROPERTY_LINES_MAX: usize = 10;
 pub(crate) struct Arguments {
     #[command(flatten)]
     source: Source,
-    /// List every cause, every property, and every campaign with its targets
+    /// List every signature, every assertion, and every campaign with its targets
     #[arg(long)]
     detailed: bool,
     /// Print how full the coverage map is, how it grew, and an estimate of what is missing
@@ -46,7 +46,7 @@ pub(crate) struct Arguments {
     /// Print how often each invariant was checked, and how often it was broken
     #[arg(long)]
     invariants: bool,
-    /// List the sites of campaigns, and how many faults were tried at each
+    /// List the injection points of campaigns, and how many faults were tried at each
     #[arg(long)]
     sites: bool,
     /// List the packages of servers, and the functions that no run has reached
@@ -74,7 +74,9 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     let mut unchecked = UncheckedReport { without_data: data.without_data().to_vec(), ..UncheckedReport::default() };
     data.cut_off().for_each(|(target, runs)| unchecked.add(target, runs, Some(&directory), None));
     if (arguments.sites || arguments.functions) && directory.join("systems").is_dir() {
-        terminal::tell("note: sites and functions are shown for one system of this directory; --system chooses it");
+        terminal::tell(
+            "note: injection points and functions are shown for one system of this directory; --system chooses it",
+        );
     }
     let (ledgers, programs) = (Ledger::all(&directory, &data), ProgramReach::read(&directory));
     match common.format {
@@ -122,7 +124,7 @@ fn human(
     }
     let known = data.totals().rows.known;
     if known > 0 {
-        let _ = writeln!(text, "{} ended at a known cause", count(known as usize, "run", "runs"));
+        let _ = writeln!(text, "{} ended at a known bug", count(known as usize, "run", "runs"));
     }
     text += &gaps::text(&gaps::of_directory(data));
     let died: u64 = data.campaigns.iter().map(Past::deaths).sum();
@@ -136,7 +138,7 @@ fn human(
     }
     if arguments.sites && ledgers.is_empty() {
         text.push_str(
-            "there are no sites: only a campaign on servers finds them, and a shared store does not have them\n",
+            "there are no injection points: only a campaign on servers finds them, and a shared store does not have them\n",
         );
     }
     for program in programs {
@@ -284,7 +286,7 @@ fn findings(data: &Directory, has_all: bool) -> String {
     let (causes, shown) = (data.causes(), if has_all { usize::MAX } else { CAUSES_MAX });
     let more = if data.more { " (and more files that were not looked at)" } else { "" };
     let failures = count(data.failures.len(), "failure", "failures");
-    let mut text = format!("{failures} of {}{more}\n", count(causes.len(), "cause", "causes"));
+    let mut text = format!("{failures} of {}{more}\n", count(causes.len(), "signature", "signatures"));
     for cause in causes.iter().take(shown) {
         let failures = cause.failures.iter().map(|number| &data.failures[*number]);
         let Some(smallest) = failures.min_by_key(|failure| failure.smallest().case.actions.len()) else { continue };
@@ -298,7 +300,7 @@ fn findings(data: &Directory, has_all: bool) -> String {
         text.extend([paragraph, labelled("file", printable(smallest.smallest_file()))]);
     }
     if let Some(more @ 1..) = causes.len().checked_sub(shown) {
-        let _ = writeln!(text, "and {}; --detailed lists them", count(more, "more cause", "more causes"));
+        let _ = writeln!(text, "and {}; --detailed lists them", count(more, "more signature", "more signatures"));
     }
     for (file, why) in unreadable(data) {
         let _ = writeln!(text, "{} {}: {}", styled(DOUBTFUL, "unreadable"), printable(file), printable(why));

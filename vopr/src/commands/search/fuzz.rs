@@ -68,8 +68,8 @@ pub(crate) struct Arguments {
     /// Stop at the first failure or worker crash, instead of saving it and searching on
     #[arg(long)]
     stop_on_first: bool,
-    /// Stop at the first failure that has this cause, or that breaks one of these invariants (separated by commas)
-    #[arg(long, value_name = "CAUSE")]
+    /// Stop at the first failure that has this signature, or that breaks one of these invariants (separated by commas)
+    #[arg(long, value_name = "SIGNATURE")]
     stop_on: Vec<String>,
     /// Steer the search toward a situation, such as `crashes >= 9 and CrashedWhile(ViewChange)`; see docs/guides/campaigns.md
     #[arg(long, value_name = "GOAL")]

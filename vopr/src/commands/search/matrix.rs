@@ -244,7 +244,7 @@ impl Report<'_> {
             text.push_str("no scenario was run, so nothing is proved\n");
         }
         for (scenario, tally) in &self.untested {
-            let _ = writeln!(text, "{scenario} {} {tally}", styled(DOUBTFUL, "proves nothing;"));
+            let _ = writeln!(text, "{scenario} {} {tally}", styled(DOUBTFUL, "inconclusive;"));
         }
         text.push_str(&self.unchecked.text(self.matrix.system.name));
         if self.interrupted {
@@ -274,7 +274,10 @@ impl Report<'_> {
             text,
             "`vopr matrix{own} --iterations {iterations} --correct-iterations {correct_iterations} --seed {seed}`.\n"
         );
-        let _ = writeln!(text, "| scenario | the correct protocol | runs with all marks | catches (invariant, run) |");
+        let _ = writeln!(
+            text,
+            "| scenario | the correct protocol | runs with all coverage goals | catches (invariant, run) |"
+        );
         let _ = writeln!(text, "|---|---|---:|---|");
         for correct in self.of(None) {
             let here = self.cells.iter().filter(|cell| cell.scenario == correct.scenario && cell.bug.is_some());
@@ -358,7 +361,7 @@ fn cell_html(cell: Option<&Cell>) -> maud::Markup {
         (Some(caught), _) => {
             (grouped(caught.run), format!("{}: {}, seed {}", caught.invariant, caught.rule, caught.seed))
         }
-        (None, None) => ("ok".to_string(), format!("{} runs, {} of them vacuous", cell.runs, cell.vacuous)),
+        (None, None) => ("ok".to_string(), format!("{} runs, {} of them inconclusive", cell.runs, cell.vacuous)),
         (None, Some(_)) => (String::new(), format!("not in {} runs", cell.runs)),
     };
     html! { td.(class).own[cell.own] title=(why) { (text) } }

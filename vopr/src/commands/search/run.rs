@@ -48,7 +48,7 @@ Examples:
 pub(crate) struct Arguments {
     #[command(flatten)]
     scenarios: ScenarioArguments,
-    /// The number of runs of each scenario
+    /// The number of runs of each scenario; for servers, the default is 10
     #[arg(long, visible_alias = "runs", env = "VOPR_ITERATIONS", value_name = "N", default_value_t = 1000,
           value_parser = clap::value_parser!(u64).range(1..))]
     iterations: u64,
@@ -75,7 +75,7 @@ pub(crate) struct Arguments {
     no_minimize: bool,
     #[command(flatten)]
     output_directory: OutputDirectory,
-    /// Run each case twice, and fail if the two runs differ
+    /// Run each test case twice, and fail if the two runs differ
     #[arg(long)]
     check_determinism: bool,
     /// Count the protocol states that are reached

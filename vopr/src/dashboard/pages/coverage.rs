@@ -62,11 +62,13 @@ pub fn page(data: &Directory, directory: &Path, query: &str) -> Markup {
 fn advice(series: &[(u64, Progress)], untried: Option<usize>, has_servers: bool) -> String {
     const INSTEAD: &str = "Another workload, scenario or kind of fault may gain more.";
     match untried.filter(|_| has_servers) {
-        Some(0) => return format!("Less than before: each fault was tried at each site seen so far. {INSTEAD}"),
+        Some(0) => {
+            return format!("Less than before: each fault was tried at each injection point seen so far. {INSTEAD}");
+        }
         Some(untried) => {
             return format!(
                 "Yes. {} untried.",
-                count(untried, "pair of a site and a fault is", "pairs of a site and a fault are")
+                count(untried, "fault at an injection point is", "faults at injection points are")
             );
         }
         None => {}
@@ -99,7 +101,7 @@ fn untested(data: &Directory, ledgers: &[(String, Ledger)]) -> Markup {
         }
         if !faults.is_empty() {
             gaps.push(format!(
-                "Faults that `{target}` has aimed at no site, though they may have come at random: {}.",
+                "Faults that `{target}` has aimed at no injection point, though they may have come at random: {}.",
                 faults.join(", ")
             ));
         }

@@ -188,7 +188,7 @@ pub fn page(data: &Directory, number: usize, directory: &Path, replay: &Result<R
                 dl.facts {
                     dt { "Promised" } dd { (frame::sentence(&expected.expected)) }
                     dt { "Seen" } dd { strong { (frame::sentence(&expected.seen)) } }
-                    dt { "When" } dd { (clock.moment(expected.at)) " of virtual time, event " (expected.event) ", " (wording.named(&format::replicas(expected.replicas))) }
+                    dt { "When" } dd { (clock.moment(expected.at)) " of simulated time, event " (expected.event) ", " (wording.named(&format::replicas(expected.replicas))) }
                 }
             }
             None => {
@@ -197,10 +197,10 @@ pub fn page(data: &Directory, number: usize, directory: &Path, replay: &Result<R
             }
         }
         (replayed(replay, kmb.case.system == system_file::SYSTEM))
-        details.part open[!is_explained] { summary { h2 { "The plan" } } (plan(failure, clock, replay)) }
+        details.part open[!is_explained] { summary { h2 { "The fault schedule" } } (plan(failure, clock, replay)) }
         h2 { "To replay it" }
         (commands(failure, directory))
-        h2 { "The case" }
+        h2 { "The test case" }
         (case(failure, clock))
         (others(data, number))
     }
@@ -252,7 +252,7 @@ fn replayed(replay: &Result<Replay, String>, has_servers: bool) -> Markup {
     html! {
         p.note.doubtful[!replay.same] {
             "Run again here " (frame::ago(replay.at, now())) ": " (replay.result) ". "
-            (replay.events) " events, " (replay.time) " of virtual time."
+            (replay.events) " events, " (replay.time) " of simulated time."
         }
         @if let Some(explanation) = &replay.explanation { (explained(explanation, replay.clock)) }
         // The pictures of servers repeat the explanation.
@@ -342,7 +342,7 @@ fn case(failure: &ListedFailure, clock: Clock) -> Markup {
             @if !case.bugs.is_empty() { dt { "Planted bugs" } dd { (frame::names(case.bugs.iter().map(String::as_str))) } }
             dt { "Cluster" } dd {
                 (engine::systems::wording(&case.system).cluster(cluster.replicas)) (engine::systems::wording(&case.system).text(&description::quorums(case)))
-                @if !case.liars.is_empty() { ", liars: " (format::replicas(case.liars)) }
+                @if !case.liars.is_empty() { ", Byzantine: " (format::replicas(case.liars)) }
             }
             @if case.system != system_file::SYSTEM { dt { "Workload" } dd { (format::workload(workload)) } }
             dt { "Origin" } dd { (failure.origin) }

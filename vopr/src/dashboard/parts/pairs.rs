@@ -36,9 +36,9 @@ pub fn tables(target: &str, ledger: &Ledger) -> Markup {
     };
     html! {
         h3 { "Faults of " (printable(target)) ": " (pairs::tried(ledger.extent())) }
-        p.muted { "A site is a step of a node, such as a sync. A pair is one fault at one site." }
-        (frame::table("Faults", &["fault", "", "#pairs tried"], &faults))
-        details { summary { "The same by site" } (sites(ledger)) }
+        p.muted { "An injection point is a place in the work of a node, such as a sync." }
+        (frame::table("Faults", &["fault", "", "#points tried"], &faults))
+        details { summary { "The same by injection point" } (sites(ledger)) }
     }
 }
 
@@ -62,6 +62,6 @@ fn sites(ledger: &Ledger) -> Markup {
         @if ledger.rows().len() > ROWS_MAX {
             p { "Only the first " (ROWS_MAX) " rows are shown; " code { "vopr stats --sites" } " lists all." }
         }
-        (frame::table("Sites", &headers, &rows))
+        (frame::table("Injection points", &headers, &rows))
     }
 }

@@ -44,12 +44,12 @@ pub fn section(data: &Directory) -> Markup {
     let is_complete = rows_of_runs.known == 0 && found <= saved && (rows_of_runs.failed == 0 || saved > 0);
     let table = |rows: &[VerdictRow<'_>]| {
         let lines = html! { @for row in rows { (row.line(is_complete)) } };
-        frame::table("Properties", &["verdict", "property or invariant", "evidence"], &lines)
+        frame::table("Assertions", &["verdict", "assertion or invariant", "evidence"], &lines)
     };
     let violated = rows.partition_point(|row| row.verdict == Verdict::Violated);
     let (first, rest) = rows.split_at(violated.max(SHOWN).min(rows.len()));
     html! {
-        @if !first.is_empty() { h2 { "Properties" } (table(first)) }
+        @if !first.is_empty() { h2 { "Assertions" } (table(first)) }
         @if !rest.is_empty() { details #more-properties { summary { (rest.len()) " more" } (table(rest)) } }
     }
 }

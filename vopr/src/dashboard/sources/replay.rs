@@ -51,7 +51,7 @@ pub struct Replay {
     pub same: bool,
     /// The number of events.
     pub events: u64,
-    /// The duration in virtual time.
+    /// The duration in simulated time.
     pub time: String,
     /// The actions as text, with the outcome of those that were not carried out.
     pub plan: Vec<String>,
@@ -86,7 +86,7 @@ pub struct Explanation {
 /// A sentence of an explanation.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct ReplayStep {
-    /// The virtual time.
+    /// The simulated time.
     pub at: u64,
     /// The sentence.
     pub text: String,

@@ -96,7 +96,7 @@ fn passed(results: &Results, summary: &Summary) -> String {
     };
     let found = match results.known.iter().filter(|it| it.runs > 0).count() {
         0 => "no bug".to_string(),
-        met => format!("{} of known bugs, and no new bug,", count(met, "cause", "causes")),
+        met => format!("{} of known bugs, and no new bug,", count(met, "signature", "signatures")),
     };
     let word = styled(if results.unchecked.runs() > 0 { DOUBTFUL } else { GOOD }, "passed");
     let (runs, cut_off) = (runs(summary.runs()), results.cut_off_share());

@@ -24,7 +24,7 @@ fn show(results: &Results) -> Option<(&'static str, String)> {
             None => ("repeat the failure", found.replay.clone()),
         });
     } else if let Some(cut_off) = results.unchecked.cut_off.iter().find(|it| it.runs.fails) {
-        return Some(("repeat a run that was cut off", cut_off.replay.clone()?));
+        return Some(("repeat a run that was not checked to its end", cut_off.replay.clone()?));
     }
     // `explain` needs a run that ends with a violation, and not with a crash of the process.
     let mut known = results.known.iter().filter(|it| !it.entry.rule.starts_with(crash::NAME));
@@ -47,7 +47,7 @@ fn search_on(results: &Results) -> Option<(&'static str, String)> {
         let purpose = if results.known.is_empty() {
             "search for rarer bugs"
         } else {
-            "search for rarer bugs, with the same list of known causes"
+            "search for rarer bugs, with the same list of known bugs"
         };
         return is_green.then(|| (purpose, format!("{} fuzz{system} --time 10m", text::program())));
     };

@@ -157,7 +157,7 @@ fn found(results: &Results, text: &mut String) {
 fn table(scenarios: &[ScenarioReport], total: &Tally, wording: Wording, verbose: bool) -> Table {
     let coverage = scenarios.iter().any(|scenario| scenario.states.is_some());
     let known = !total.known.is_empty();
-    let mut headers = vec!["scenario", "runs", "vacuous", "violations", "beyond"];
+    let mut headers = vec!["scenario", "runs", "inconclusive", "violations", "outside model"];
     headers.extend(["known", "reached"].into_iter().filter(|_| known));
     // vopr does not see the requests of a test or a driver.
     let has_requests = verbose && total.service.latencies.percentile(99) > 0;
@@ -166,7 +166,8 @@ fn table(scenarios: &[ScenarioReport], total: &Tally, wording: Wording, verbose:
     headers.extend(coverage.then_some("states"));
     headers.extend(share::own().map(|_| "ran on"));
     headers.push("verdict");
-    let mut table = Table::new(headers).spare(&["runs/s", "outage", "p50", "p99", "requests/s", "beyond", "states"]);
+    let mut table =
+        Table::new(headers).spare(&["runs/s", "outage", "p50", "p99", "requests/s", "outside model", "states"]);
     let shown = || scenarios.iter().filter(|scenario| scenario.verdict != ScenarioVerdict::NotApplicable);
     let counts = |name: String, tally: &Tally, [violations, beyond]: [String; 2]| {
         let mut row = vec![name, grouped(tally.runs), share(tally.vacuous, tally.runs), violations, beyond];
@@ -196,7 +197,7 @@ fn table(scenarios: &[ScenarioReport], total: &Tally, wording: Wording, verbose:
     table
 }
 
-/// A virtual time in milliseconds, with a digit after the point where that says something.
+/// A simulated time in milliseconds, with a digit after the point where that says something.
 fn milliseconds(time: Time) -> String {
     let milliseconds = time as f64 / MILLISECOND as f64;
     if milliseconds < 10.0 { format!("{milliseconds:.1} ms") } else { format!("{milliseconds:.0} ms") }

@@ -30,7 +30,7 @@ pub fn draw(frame: &mut Frame, area: Rect, app: &App, theme: Theme) {
 fn row(target: &Target, described: bool, theme: Theme) -> Line<'static> {
     let what = match target.phase {
         None => "target".to_string(),
-        Some(phase) => format!("phase {phase}"),
+        Some(phase) => format!("group {phase}"),
     };
     Line::from(vec![
         Span::styled(format!("{what:<9}"), theme.faint()),
@@ -44,7 +44,7 @@ fn describe(app: &App, theme: Theme) -> Vec<Line<'static>> {
     let mut lines = Vec::new();
     if let Some(target) = targets.chosen() {
         let what = match (target.phase, target.scenarios) {
-            (Some(phase), _) => format!(", a scenario of phase {phase}"),
+            (Some(phase), _) => format!(", a scenario of group {phase}"),
             (None, 1) => ", a target of one scenario".to_string(),
             (None, count) => format!(", a target of {count} scenarios"),
         };

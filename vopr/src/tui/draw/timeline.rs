@@ -73,7 +73,7 @@ fn draw_states(frame: &mut Frame, area: Rect, timeline: &Timeline, states: &[(St
             _ => "-",
         };
         let State { condition, view, op, commit, .. } = state;
-        let name = format!("{mark} {replica}{}", if liar { " liar" } else { "" });
+        let name = format!("{mark} {replica}{}", if liar { " Byz." } else { "" });
         let style = if liar { theme.doubtful() } else { Style::new() };
         let numbers = format!("{view:>7}{op:>7}{commit:>7}");
         lines.push(Line::from(vec![

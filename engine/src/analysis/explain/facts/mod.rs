@@ -125,7 +125,7 @@ impl Fact {
             self.verb
         } else {
             let verb = phrase::agree(&self.verb, ids.len() > 1);
-            let lying = if self.lying { ", lying," } else { "" };
+            let lying = if self.lying { ", Byzantine," } else { "" };
             format!("{}{lying}{} {verb}", phrase::replicas(ids.iter().copied()), self.cause)
         };
         if self.times > 1 {
@@ -267,7 +267,7 @@ impl<'a> Facts<'a> {
         match self.past.cause(seen.event, id) {
             // A request comes from a client, possibly through another replica.
             Some(cause) if cause.from != id => {
-                let lying = if cause.lie { "lying " } else { "" };
+                let lying = if cause.lie { "Byzantine " } else { "" };
                 let kind =
                     if cause.kind == MessageKind::Other { "message".into() } else { format!("{:?}", cause.kind) };
                 format!(", on {}'s {lying}{kind},", cause.from)
@@ -367,7 +367,7 @@ impl<'a> Facts<'a> {
             Observation::Healed if self.focus.has_witness && self.case.actions.is_empty() => {}
             Observation::Healed => {
                 let weight = if self.focus.absence { 75 } else { 30 };
-                self.add_sentence(seen, weight, "all faults end, and the cluster has time to heal".to_string());
+                self.add_sentence(seen, weight, "all faults end, and the cluster has time to recover".to_string());
                 self.start_phase();
             }
             _ => {}

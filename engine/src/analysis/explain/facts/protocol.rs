@@ -214,7 +214,7 @@ impl Facts<'_> {
             }
             Observation::Panicked => self.record(seen, 100, Merge::Phase, "panic[s]".to_string()),
             Observation::PropertyBroken { property } => {
-                self.record(seen, 96, Merge::Run, format!("break[s] the property {:?}", property.message));
+                self.record(seen, 96, Merge::Run, format!("break[s] the assertion {:?}", property.message));
             }
             Observation::Custom { what } => {
                 // No invariant of all systems knows it, so it matters to the system's own ones.
@@ -222,7 +222,7 @@ impl Facts<'_> {
                 self.record(seen, weight, Merge::Last, format!("report[s]{REPORTS}{what}"));
             }
             Observation::PropertyReached { property } if is_milestone(property.kind) => {
-                self.record(seen, 53, Merge::Run, format!("meet[s] the property {:?}", property.message));
+                self.record(seen, 53, Merge::Run, format!("meet[s] the assertion {:?}", property.message));
             }
             _ => {}
         }

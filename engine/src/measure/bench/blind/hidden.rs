@@ -9,7 +9,7 @@ pub struct Hidden {
     pub system: &'static str,
     /// The planted bug, or a name for the finding.
     pub name: &'static str,
-    /// For a finding in a published library: its rule and its step, as in a list of known causes.
+    /// For a finding in a published library: its rule and its step, as in a list of known bugs.
     pub cause: Option<(&'static str, Option<&'static str>)>,
     /// Whether it is held out: the search is not tuned on it.
     pub is_aside: bool,

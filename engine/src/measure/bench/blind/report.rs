@@ -104,7 +104,7 @@ impl<'a> Report<'a> {
             let (count, folder) = (self.unplanted, self.blind.failures());
             let has_clusters = self.blind.bugs.iter().any(|bug| bug.is_cluster());
             let what = if has_clusters {
-                "other violations, or runs that were cut off,"
+                "other violations, or inconclusive runs,"
             } else {
                 "violations without a planted bug"
             };

@@ -275,7 +275,7 @@ fn contents(
     }
     let plan = described.map(|_| native::Plan::of(&kmb.case, &engine, &outcome));
     if let Some((plan, described)) = plan.as_ref().zip(described) {
-        index += "| native/ | the plan of the run for real Linux, with a script if that can express it |\n";
+        index += "| native/ | the fault schedule for real Linux, with a script if that can express it |\n";
         for (name, text) in plan.files() {
             let (path, mut content) = (Path::new(native::FOLDER).join(name), text.into_bytes());
             if name == native::PLAN {

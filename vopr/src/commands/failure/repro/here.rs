@@ -80,7 +80,7 @@ fn is_plain_input(kmb: &Failure, system: &'static SystemEntry) -> bool {
         .is_ok_and(|target| target.case(&kmb.case.bugs, input).without_draws() == kmb.case.without_draws())
 }
 
-/// A fuzzer also saves an input whose violation comes after a known cause. Returns the case that shows such a violation.
+/// A fuzzer also saves an input whose violation comes after a known bug. Returns the case that shows such a violation.
 fn behind_known(kmb: &Failure, known: &Known, engine: &mut Engine) -> Option<Failure> {
     if kmb.expected.is_some() || known.entries().is_empty() {
         return None;

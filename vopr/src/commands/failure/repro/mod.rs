@@ -139,7 +139,7 @@ fn run_many(common: &Common, arguments: &Arguments, sources: &[Source]) -> Resul
         count(sources.len(), "file", "files"),
         sources.len() - clean - failing - changed - cut_off - undecided,
         unless_none(changed, "undecided since the simulator has changed"),
-        unless_none(cut_off, "cut off"),
+        unless_none(cut_off, "not checked to the end"),
         unless_none(undecided, "undecided"),
     );
     let totals = match common.format {
@@ -186,7 +186,7 @@ fn run_in_another_process(common: &Common, arguments: &Arguments, source: &Sourc
     // A crash that comes before the violation of a file does not show that the violation is gone.
     let entry = known.of_death(&how).filter(|_| kmb.expected.is_none() && !handed.is_regression);
     let code = entry.map_or(Check::Violated, |_| Check::Excused).exit_code(Asker::Replay);
-    // As for any other known cause, the file of a raw input is not needed.
+    // As for any other known bug, the file of a raw input is not needed.
     if let Some(file) = record.as_ref().filter(|_| entry.is_some()) {
         let _ = std::fs::remove_file(file);
     }

@@ -31,7 +31,7 @@ pub(super) struct Report<'a> {
     pub replay: &'a Replay,
     /// How today's cluster differs from the one that the file records.
     pub differences: Option<&'a [String]>,
-    /// The known cause at which the run ended.
+    /// The known bug at which the run ended.
     pub known: Option<&'a KnownBug>,
     /// The file that was written.
     pub file: Option<&'a Path>,
@@ -141,7 +141,7 @@ impl Report<'_> {
         if let Some(violation) = self.violation() {
             explain(violation, replay.result.cause().and_then(|cause| cause.step.as_deref()), self.engine, text);
             if let Some(entry) = self.known {
-                let _ = writeln!(text, "a known cause, so no failure: {}", format::printable(&entry.reason));
+                let _ = writeln!(text, "a known bug, so no failure: {}", format::printable(&entry.reason));
             }
         }
         let is_absent = !kmb.is_reproduced_by(&replay.outcome);
@@ -153,7 +153,7 @@ impl Report<'_> {
         if let Some(why) = &replay.cut_off {
             let lines: Vec<_> = why.lines().map(format::printable).collect();
             let what = match replay.verdict {
-                Replayed::Undecided if kmb.expected.is_none() => "proves nothing",
+                Replayed::Undecided if kmb.expected.is_none() => "is inconclusive",
                 Replayed::Undecided => "has not tested the bug",
                 _ => "was not checked to its end",
             };
@@ -199,7 +199,7 @@ pub(super) fn died(
         Format::Human => {
             let mut text = format!("{}: {how}\n", styled(BAD, "the system, or vopr, died at it"));
             if let Some(entry) = known {
-                let _ = writeln!(text, "a known cause, so no failure: {}", format::printable(&entry.reason));
+                let _ = writeln!(text, "a known bug, so no failure: {}", format::printable(&entry.reason));
             }
             if let Some(file) = file {
                 let _ = writeln!(text, "    {}", format::replay(file));
@@ -239,7 +239,7 @@ fn describe(kmb: &Failure, outcome: &Outcome, clock: Clock, text: &mut String) {
     };
     let _ = writeln!(
         text,
-        "{} events, {} of virtual time, {committed}{} actions done, {} skipped, digest {:016x}",
+        "{} events, {} of simulated time, {committed}{} actions done, {} skipped, digest {:016x}",
         outcome.events,
         clock.time(outcome.time),
         outcome.actions_done,
@@ -250,7 +250,7 @@ fn describe(kmb: &Failure, outcome: &Outcome, clock: Clock, text: &mut String) {
         let _ = writeln!(text, "ignored, as when it was found: {}", format::printable(entry));
     }
     if let Some(violation) = &outcome.beyond_the_promise {
-        let _ = writeln!(text, "beyond the promise, so no failure: {} ({})", violation.invariant, violation.rule);
+        let _ = writeln!(text, "outside the fault model, so no failure: {} ({})", violation.invariant, violation.rule);
     }
 }
 

@@ -30,6 +30,10 @@ pub(crate) struct Pack {
     /// same case
     #[arg(long, value_name = "NAME")]
     target: Option<String>,
+    /// The system whose corpus a target stands for. VOPR_SYSTEM and vopr.toml set the default
+    // It decides the folder before the command runs.
+    #[arg(id = "system", long = "system", value_name = "NAME")]
+    _system: Option<String>,
     #[command(flatten)]
     output_directory: OutputDirectory,
 }

@@ -54,7 +54,7 @@ pub(crate) struct Arguments {
     /// The maximum number of corpus inputs to run, the best first [default: 1000 if a campaign has ranked them, else 300]
     #[arg(long, value_name = "N")]
     inputs: Option<usize>,
-    /// The fuzz target of the random plans, which the search uses while no run differs
+    /// The fuzz target of the random fault schedules, which the search uses while no run differs
     #[arg(long, value_name = "NAME", default_value = swarm::NAME)]
     target: String,
     /// The number of runs of the search; a difference that breaks nothing in them gets up to ten times as many more
@@ -110,11 +110,11 @@ pub(crate) fn run(common: &Common, arguments: &Arguments) -> Result<u8, Error> {
     };
     drop(progress);
     if compared.counts.cases == 0 {
-        return Err(Error::usage("there is no case to compare; allow some with --iterations or --runs"));
+        return Err(Error::usage("there is no test case to compare; allow some with --iterations or --runs"));
     }
     if !failures.is_empty() && differences.is_empty() {
         return Err(Error::usage(
-            "--failures: no file fails in this build with an unlisted cause, so there is nothing to compare",
+            "--failures: no file fails in this build with an unlisted signature, so there is nothing to compare",
         ));
     }
     differences.sort_by_key(|saved| saved.verdict);

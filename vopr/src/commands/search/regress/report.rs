@@ -67,28 +67,30 @@ impl Saved {
     fn reason(&self) -> Option<String> {
         let never = |runs| {
             format!(
-                "the earlier build did not show this cause in {} past other violations",
+                "the earlier build did not show this signature in {} past other violations",
                 count(runs as usize, "run", "runs")
             )
         };
         Some(match self.basis {
             Basis::Sooner { now, before } => format!(
-                "both builds have this cause, but it now ends {now} random runs that got further before; the reverse is true of {before}"
+                "both builds have this signature, but it now ends {now} random runs that got further before; the reverse is true of {before}"
             ),
             Basis::NeverBefore { runs } => never(runs),
             Basis::NotReachedBefore { runs } => format!(
-                "{}, but it fails sooner in all of these cases: read the failure to see whether the change causes it",
+                "{}, but it fails sooner in all of these test cases: read the failure to see whether the change causes it",
                 never(runs)
             ),
-            Basis::HiddenBefore(_) => "the earlier build has this cause, too, behind other violations".to_string(),
+            Basis::HiddenBefore(_) => "the earlier build has this signature, too, behind other violations".to_string(),
             Basis::PerhapsAConsequence(_) => {
                 "the earlier build breaks this rule only after other violations, perhaps as their \
                 consequence: read the failure to see whether the change causes it"
                     .to_string()
             }
-            Basis::SameBefore => "the earlier build fails this case with the same cause".to_string(),
+            Basis::SameBefore => "the earlier build fails this test case with the same signature".to_string(),
             Basis::LessProgress { before, now } => {
-                format!("under fresh seeds, this plan committed {before} requests before, and commits {now} now")
+                format!(
+                    "under fresh seeds, this fault schedule committed {before} requests before, and commits {now} now"
+                )
             }
             _ => return None,
         })
@@ -116,19 +118,20 @@ impl Report<'_> {
 
     fn paragraph(&self, saved: &Saved, text: &mut String) {
         let Difference { ended, cases, kmb, rates: Rates { seeds, before, now }, .. } = &saved.difference;
-        let (cases, actions) = (count(*cases, "case", "cases"), count(kmb.case.actions.len(), "action", "actions"));
+        let (cases, actions) =
+            (count(*cases, "test case", "test cases"), count(kmb.case.actions.len(), "action", "actions"));
         let ended = match ended {
             _ if matches!(saved.basis, Basis::LessProgress { .. }) => "runs make less progress".to_string(),
             Ended::Violated(cause) => engine::systems::wording(&kmb.case.system).cause(cause).to_string(),
             _ => ended.to_string(),
         };
         let (label, ended) = (saved.verdict.names().1, format::printable(&ended));
-        let _ = write!(text, "{label} {ended}\n    {cases}; a plan of {actions}");
+        let _ = write!(text, "{label} {ended}\n    {cases}; a fault schedule of {actions}");
         if *seeds > 0 && *before + *now == 0 {
             let _ = write!(text, " fails with its saved seed, but with none of {seeds} other seeds");
         } else if *seeds > 0 {
             let is_new = !matches!(saved.basis, Basis::Rates | Basis::Sooner { .. });
-            let does = if is_new { "shows this cause" } else { "fails" };
+            let does = if is_new { "shows this signature" } else { "fails" };
             let _ = write!(text, " {does} with {before} of {seeds} fresh seeds before, and with {now} of {seeds} now");
         }
         if let Some(reason) = saved.reason() {
@@ -152,30 +155,32 @@ impl Printed for Report<'_> {
             self.compared.counts;
         let [cases, changed, worse, better] = [cases, changed, worse, better].map(grouped);
         let mut text = format!(
-            "system {}, seed {}: {cases} cases in both builds; {changed} run differently, {worse} fail only now, {better} failed only before\n",
+            "system {}, seed {}: {cases} test cases in both builds; {changed} run differently, {worse} fail only now, {better} failed only before\n",
             self.regress.system.name, self.regress.seed
         );
         if self.compared.counts.changed == 0 && self.differences.is_empty() {
             text.push_str("both builds behave the same, so the change was not seen to act: check that --before was built without it\n");
         } else if self.compared.is_shifted {
-            text.push_str("most runs differ, so the search could not aim at the change, and used random plans\n");
+            text.push_str(
+                "most runs differ, so the search could not aim at the change, and used random fault schedules\n",
+            );
         }
         if further > 0 {
             let _ =
                 writeln!(text, "the search followed the differences in {} more runs of this build", grouped(further));
         }
         if deaths > 0 {
-            let _ = writeln!(text, "this build died at {}", count(deaths as usize, "case", "cases"));
+            let _ = writeln!(text, "this build died at {}", count(deaths as usize, "test case", "test cases"));
         }
         if left_out > 0 {
-            let cases = count(left_out as usize, "case was", "cases were");
-            let _ = writeln!(text, "{cases} left out, since three runs had hung or were cut off");
+            let cases = count(left_out as usize, "test case was", "test cases were");
+            let _ = writeln!(text, "{cases} left out, since three runs had hung or were not checked to the end");
         }
         if stops_at_known {
             text.push_str("the earlier build cannot run past its own bugs, so they may hide a regression; build both with this version of vopr\n");
         }
         for (scenario, tally) in self.compared.untested() {
-            let _ = writeln!(text, "{scenario} {} {tally}", styled(DOUBTFUL, "proves nothing;"));
+            let _ = writeln!(text, "{scenario} {} {tally}", styled(DOUBTFUL, "inconclusive;"));
         }
         self.differences.iter().for_each(|saved| self.paragraph(saved, &mut text));
         let regressions = match (self.of(Verdict::Regression), self.of(Verdict::Undecided)) {

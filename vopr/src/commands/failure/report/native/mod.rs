@@ -140,7 +140,7 @@ fn plan(case: &Case, engine: &Engine, violation: &Violation) -> Result<Value, Ve
         gaps.push(format!("the check `{invariant}: {rule}`"));
     }
     if case.steps.is_some() {
-        gaps.push("the steps of the case".into());
+        gaps.push("the generated operations".into());
     }
     if engine.recorded().iter().any(|seen| sim::world::failover::staying_away(seen).is_some()) {
         gaps.push("the failover phase".into());
