@@ -197,3 +197,14 @@ fn a_campaign_starts_from_the_packed_corpus_and_removes_temporary_files() {
     let log = fs::read_to_string(here.path().join("failures/fuzz-clock-0.log")).expect("libFuzzer's words");
     assert!(log.contains("seed corpus: files: 3"), "{log}");
 }
+
+#[test]
+#[cfg(all(feature = "kimberlite", target_os = "linux"))]
+fn a_target_stands_for_the_corpus_of_the_tested_system() {
+    let here = directory();
+    let run = |arguments: &str| vopr(here.path(), arguments).assert();
+    run("fuzz baseline --system kimberlite --known built-in --runs 3 --seed 1").success();
+    run("fuzz clock --runs 20 --seed 1").success();
+    run("corpus pack clock --output clock.corpus").success();
+    run("corpus pack clock --system kimberlite --output other.corpus").failure();
+}

@@ -116,7 +116,7 @@ fn a_call_that_is_not_simulated_cuts_a_later_run_off_and_fails_the_command() {
         text.contains("1 run was not checked to the end: ") && text.contains("`pipe2`") && text.contains("1 (100.0 %)"),
         "{text}"
     );
-    assert!(text.contains("INCOMPLETE") && !text.contains("VIOLATED"), "{text}");
+    assert!(text.contains("INCONCLUSIVE (unchecked)") && !text.contains("VIOLATED"), "{text}");
     let [file] = &kmb_files(&here.path().join("failures/cut-off"))[..] else { panic!("{text}") };
     let replayed = json(vopr(here.path(), "repro --system late.toml --format json").arg(file), 5);
     assert!(replayed["violation"].is_null() && replayed["result"] == "cut_off", "{replayed}");

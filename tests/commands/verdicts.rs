@@ -224,7 +224,7 @@ fn every_search_counts_the_runs_that_an_ignored_panic_cuts_off() {
     assert!(stdout(&mut vopr(here.path(), "stats --data-dir fuzzed"), 0).contains(line));
     // The one run of this campaign is cut off.
     let text = stdout(&mut vopr(here.path(), &fuzz.replace("60", "1").replace("fuzzed", "once")), 1);
-    assert!(text.contains("INCOMPLETE; 1 of 1 run"), "{text}");
+    assert!(text.contains("INCONCLUSIVE (unchecked); 1 of 1 run"), "{text}");
 }
 
 #[test]

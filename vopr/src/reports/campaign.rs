@@ -176,7 +176,7 @@ fn without_findings(check: Check, cut_off: u64, runs: u64) -> String {
         Check::Held(_) | Check::Excused if cut_off == 0 => NOTHING_FOUND.to_string(),
         Check::Held(_) | Check::Excused => format!("no violation, {cut_off} not checked to the end"),
         Check::Undecided(Doubt::NotRun) => "not run".to_string(),
-        _ if check == Check::Undecided(Doubt::CutOff) || cut_off >= runs => "INCOMPLETE".to_string(),
+        _ if check == Check::Undecided(Doubt::CutOff) || cut_off >= runs => "INCONCLUSIVE (unchecked)".to_string(),
         _ => "INCONCLUSIVE".to_string(),
     }
 }

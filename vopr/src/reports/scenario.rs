@@ -84,7 +84,7 @@ impl ScenarioVerdict {
             ScenarioVerdict::Interrupted => "interrupted",
             ScenarioVerdict::Known => "known bugs",
             ScenarioVerdict::Inconclusive => "inconclusive",
-            ScenarioVerdict::CutOff => "INCOMPLETE",
+            ScenarioVerdict::CutOff => "INCONCLUSIVE (unchecked)",
         }
     }
 }
