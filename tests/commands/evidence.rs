@@ -41,7 +41,10 @@ fn a_lie_of_a_file_needs_no_palette_and_is_no_pass_without_a_liar() {
         assert!(!text.contains("in no run"), "{text}");
     }
     for text in search("", "", &[("At = '10ms'", LIE)], 1) {
-        assert!(text.contains("mine.toml:4: this action took place in no run") && text.contains("no liar"), "{text}");
+        assert!(
+            text.contains("mine.toml:4: this action took place in no run") && text.contains("no Byzantine replica"),
+            "{text}"
+        );
     }
 }
 

@@ -18,7 +18,7 @@ fn know(here: &Path) {
     let done = vopr(here, "known add first --reason issue-7 --expires 9999-01-01").assert().code(0);
     let done = done.stderr(predicates::str::contains("has the planted bug dvc-inflated-commit"));
     let added = String::from_utf8_lossy(&done.get_output().stdout);
-    assert!(added.starts_with(&format!("added {CAUSE}\n1 cause added to known.toml")), "{added}");
+    assert!(added.starts_with(&format!("added {CAUSE}\n1 signature added to known.toml")), "{added}");
 }
 
 #[test]
@@ -162,7 +162,7 @@ fn an_entry_that_does_not_match_is_pointed_out() {
     let told = vopr(here.path(), &format!("{RUN} {OLD} --known known.toml")).assert().code(1);
     let told = String::from_utf8_lossy(&told.get_output().stderr);
     let has = |words: [&str; 2]| told.lines().any(|line| words.iter().all(|part| line.contains(part)));
-    assert!(has(["known.toml: line 4: ", "can never match: there is no step"]), "{told}");
+    assert!(has(["known.toml: line 4: ", "can never match: there is no event"]), "{told}");
     assert!(has(["commit numbers", "is it misspelt"]), "{told}");
 }
 

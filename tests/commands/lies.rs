@@ -30,7 +30,7 @@ fn derived_lies_alone_find_the_historic_bugs_and_explain_names_the_field() {
         let found = stdout(&mut vopr(here.path(), &fuzz), 1);
         let file = found.split_whitespace().find(|word| word.contains("failure-")).unwrap();
         let story = stdout(&mut vopr(here.path(), &format!("explain {file}")), 0);
-        assert!(story.contains(field) && story.contains(", lying, sends "), "{bug}: {story}");
+        assert!(story.contains(field) && story.contains(", Byzantine, sends "), "{bug}: {story}");
         let events = stdout(&mut vopr(here.path(), &format!("show --events {file}")), 0);
         assert!(events.contains(" falsified (") && !events.contains(" lied ("), "{bug}");
     }

@@ -100,7 +100,7 @@ fn only_refuses_what_would_check_nothing() {
         ("commit_quorum: comitted without a quorum", "did you mean `committed without a quorum`?"),
         ("commit_quorum: a view decreased", "has no rule"),
         ("view_log: lacks entries", "has no rule"),
-        ("commit_quorum: committed without a quorum, on Repair when normal", "there is no step"),
+        ("commit_quorum: committed without a quorum, on Repair when normal", "there is no event"),
         ("scrub_rate", "is not checked for kimberlite"),
     ] {
         only(wrong).code(2).stderr(contains(error));

@@ -38,7 +38,7 @@ fn a_scenario_whose_situation_occurs_in_half_of_its_runs_fails() {
     let value = json(&mut vopr(here.path(), run), 1);
     let scenario = &value["scenarios"][0];
     let example = scenario["vacuous_run"]["file"].as_str().expect("one of them is written");
-    assert!(stdout(&mut vopr(here.path(), &format!("repro {example}")), 6).contains("the run proves nothing"));
+    assert!(stdout(&mut vopr(here.path(), &format!("repro {example}")), 6).contains("the run is inconclusive"));
     let share = scenario["marks"]["Injected(Crash, 1)"].as_f64().expect("a share");
     assert!(scenario["verdict"] == "vacuous" && (0.3..0.7).contains(&share), "{value}");
 }

@@ -186,7 +186,9 @@ fn a_node_that_misbehaves_after_a_crash_is_never_a_pass_and_fixes_nothing() {
     assert!(with("garbage", &format!("{fuzz} --output-dir garbage"), 1).contains("a reply does not fit its request"));
     let text = with("refused", &format!("{fuzz} --output-dir refused"), 1);
     assert!(
-        text.contains("cut off: ") && text.contains("repro refused/cut-off/") && !text.contains("passed: "),
+        text.contains("not checked to the end: ")
+            && text.contains("repro refused/cut-off/")
+            && !text.contains("passed: "),
         "{text}"
     );
 

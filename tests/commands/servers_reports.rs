@@ -22,7 +22,7 @@ fn a_finding_says_first_what_happened_and_names_only_the_faults_that_it_needs() 
         &[&first, signature, "    replay:    vopr repro ", "found a failure: a node", ERROR],
     );
     let stats = says(here.path(), "stats", 0, &[&first, signature, "1 campaign: "]);
-    assert!(stats.starts_with("1 failure of 1 cause\n") && !stats.contains("Pause"), "{stats}");
+    assert!(stats.starts_with("1 failure of 1 signature\n") && !stats.contains("Pause"), "{stats}");
     #[cfg(feature = "dashboard")]
     {
         let program = std::path::Path::new(env!("CARGO_BIN_EXE_vopr"));

@@ -102,7 +102,7 @@ fn a_campaign_says_what_it_has_tried_and_the_next_one_goes_on_until_the_server_c
         let page =
             crate::interfaces::dashboard::Dashboard::by(program, &here.path().join("failures")).page("/coverage");
         assert!(page.contains("after the rename of <code>new.N</code>") && page.contains(">SIGTERM<"), "{page}");
-        assert!(page.contains(&format!("Yes. {} pairs of a site and a fault are untried", all - second)), "{page}");
+        assert!(page.contains(&format!("Yes. {} faults at injection points are untried", all - second)), "{page}");
     }
     write(here.path(), &format!("{COMPACTOR}\n# another version"), &cluster("late"));
     let changed = vopr(here.path(), &format!("{fuzz} --runs 1")).assert().code(0);

@@ -50,7 +50,7 @@ for step in steps:
     assert!(report.contains(" before, 2 now") && !report.contains("requests"), "{report}");
     assert_eq!(steps, ["close 0", "write 0"]);
     let shown = stdout(&mut on_cluster(here.path(), "show small.kmb"), 0);
-    assert!(shown.contains("steps      2\n") && !shown.contains("#steps"), "{shown}");
+    assert!(shown.contains("operations 2\n") && !shown.contains("#steps"), "{shown}");
 }
 
 #[test]
@@ -102,7 +102,7 @@ fn a_process_has_to_take_all_steps_and_then_exit() {
 #[test]
 fn a_process_that_takes_all_steps_and_checks_nothing_does_not_pass() {
     for keys in ["node = 'OWN'".into(), format!("{IDLE}\ndriver = 'OWN'")] {
-        with_program(directory().path(), (&keys, "list(steps)"), CALM, 1, "vacuous");
+        with_program(directory().path(), (&keys, "list(steps)"), CALM, 1, "inconclusive");
     }
 }
 
@@ -112,7 +112,7 @@ fn the_search_of_a_test_tries_a_pair_within_its_first_runs() {
     let here = directory();
     with_program(here.path(), (server, "list(steps)"), CALM, 0, "passed");
     let text = stdout(&mut on_cluster(here.path(), "fuzz --runs 8 --seed 1 --jobs 1"), 0);
-    assert!(text.contains("pairs tried") && !text.contains(": 0 of "), "{text}");
+    assert!(text.contains("faults tried") && !text.contains(": 0 of "), "{text}");
 }
 
 #[test]
@@ -181,7 +181,7 @@ for _ in range(16):
     let text = with_program(here.path(), (&format!("{IDLE}\ntest = 'OWN'"), program), runs, 1, "property: zeros");
     assert!(!text.contains("AssertionError"), "{text}");
     let (report, _) = minimized(here.path());
-    assert!(report.lines().any(|line| line.starts_with("steps") && line.ends_with(", 1 now")), "{report}");
+    assert!(report.lines().any(|line| line.starts_with("operations") && line.ends_with(", 1 now")), "{report}");
 }
 
 #[test]

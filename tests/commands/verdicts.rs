@@ -215,9 +215,9 @@ fn every_search_counts_the_runs_that_an_ignored_panic_cuts_off() {
     let exported = stdout(&mut vopr(here.path(), &format!("scenarios --export {SCENARIO}")), 0);
     fs::write(here.path().join("mine.toml"), exported.replace("\nmarks = ", "\nmarks = [] # ")).unwrap();
     let text = stdout(&mut vopr(here.path(), &fuzz.replace(SCENARIO, "--scenario-file mine.toml")), 0);
-    let line = text.lines().find(|line| line.contains(" cut off: a replica panicked")).expect("a count");
+    let line = text.lines().find(|line| line.contains(" not checked to the end: a replica panicked")).expect("a count");
     assert!(
-        text.lines().next().is_some_and(|it| it.contains(" runs cut off"))
+        text.lines().next().is_some_and(|it| it.contains(" runs not checked to the end"))
             && text.contains("vopr repro fuzzed/cut-off/"),
         "{text}"
     );

@@ -86,7 +86,7 @@ fn known_bugs() {
 
 #[test]
 fn byzantine_faults() {
-    transcript("byzantine-faults", directory().path(), &[(1, &[]), (0, &["lying", "seen:"])]);
+    transcript("byzantine-faults", directory().path(), &[(1, &[]), (0, &[", Byzantine,", "'s Byzantine ", "seen:"])]);
 }
 
 #[test]

@@ -317,7 +317,7 @@ mod tests {
         assert!(stored("liveness: ").contains("names no rule"));
         let why = |text| Named::parse(&REFERENCE, text).unwrap().never_met(&REFERENCE);
         assert!(why("durability: lost, on Prepare when normal").unwrap().ends_with("`Prepare while normal`?"));
-        assert!(why("availability, on a start").unwrap().contains("have no step"));
+        assert!(why("availability, on a start").unwrap().contains("have no `step`"));
         assert_eq!([why("liveness, on a heal phase"), why("no_panic: panicked at a.rs: a, on b")], [None, None]);
     }
 }

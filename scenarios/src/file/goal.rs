@@ -102,7 +102,7 @@ mod tests {
         assert!(error("CrashedWhile(Tired)").contains("unknown variant `Tired`"));
         assert!(error("Retried\u{1b}[2J").starts_with("`Retried\\u{1b}[2J` is no condition"));
         for wrong in ["Committed", "Committed(", "Committed(4294967296)", "Retried(1)", "Injected(Crash, 1, 2)"] {
-            assert!(error(wrong).starts_with(&format!("{wrong} is no mark")), "{}", error(wrong));
+            assert!(error(wrong).starts_with(&format!("{wrong} is no coverage goal")), "{}", error(wrong));
         }
     }
 }

@@ -139,7 +139,9 @@ fn payload(bytes: &[u8]) -> String {
 /// end of the frame before it.
 fn escaped(bytes: &[u8]) -> String {
     let begins_frame = |place: usize| {
-        bytes[place] == bytes[0] && [1, place + 1].iter().all(|next| bytes.get(*next).is_some_and(u8::is_ascii_control))
+        bytes[place] == bytes[0]
+            && bytes[0].is_ascii_graphic()
+            && [1, place + 1].iter().all(|next| bytes.get(*next).is_some_and(u8::is_ascii_control))
     };
     let shown = |(place, byte): (usize, &u8)| match byte {
         0 => r"\0".into(),

@@ -186,7 +186,7 @@ fn a_stall_is_saved_and_announced_before_it_is_examined() {
         let text = says(here.path(), &format!("{FUZZ} --runs 5 --stop-on-first"), 1, words);
         assert_eq!(text.contains("a much longer wait did not help"), later.contains("exec"), "{text}");
         let [file] = &kmb_files(&here.path().join("failures"))[..] else { panic!("{text}") };
-        let is_first = |line: &str| line.contains("the servers have stalled");
+        let is_first = |line: &str| line.contains("the servers have a liveness failure");
         let announcement = text.lines().find(|line| is_first(line) || line.contains("found a failure")).unwrap();
         assert!(is_first(announcement) && announcement.contains(file.file_name().unwrap().to_str().unwrap()), "{text}");
     }

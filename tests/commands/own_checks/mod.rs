@@ -252,7 +252,7 @@ fn a_test_that_skips_itself_and_cannot_run_twice_is_no_pass() {
     let test = format!("test = 'mkdir once && {PYTHON} -S {{here}}/first.py && {PYTHON} -S {{here}}/test_orders.py'");
     let cluster = shop(&test, "hangs-up");
     lab.says(&cluster, "run --scenario baseline -n 1 --seed 1", 0, "1 run: 1 passed");
-    lab.shows(&cluster, &[(0, "Restart = { target = { Replica = 1 } }")], 1, "1 vacuous");
+    lab.shows(&cluster, &[(0, "Restart = { target = { Replica = 1 } }")], 1, "1 inconclusive");
 }
 
 #[test]

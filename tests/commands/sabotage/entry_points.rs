@@ -109,8 +109,8 @@ impl Trial {
             Passes | Known => return,
             Violates(invariant) => &[invariant],
             Crashes => &["died", "crashed", "sigabrt", "deadly signal"],
-            Vacuous => &["vacuous", "proves nothing", "do not show what it is for", "took place in no run"],
-            GivesUp | NotSimulated => &["cut off"],
+            Vacuous => &["inconclusive", "do not show what it is for", "took place in no run"],
+            GivesUp | NotSimulated => &["not checked to the end", "not checked to its end"],
             NothingRuns => &["not applicable", "does not apply", "no scenario", "nothing"],
         };
         self.require(ended, words.iter().any(|words| ended.says(words)), &format!("one of {words:?}"));

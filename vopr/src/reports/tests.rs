@@ -111,7 +111,7 @@ fn a_single_undecided_history_is_named_in_every_report() {
     let results =
         Results::of_run(&exploration, &Tolerance::default(), &selection, &reports, false, "failures".as_ref());
     let human = human::text(&results, false);
-    assert!(human.contains("1 of 100 runs cut off"), "{human}");
+    assert!(human.contains("1 of 100 runs not checked to the end"), "{human}");
     let reports = [Report::Junit, Report::Sarif, Report::Summary].map(|report| report.text(&results).unwrap());
     for text in reports.into_iter().chain([human, json::text(&results).unwrap()]) {
         assert!(text.contains("linearizability is undecided") && text.contains("--seed 41 "), "{text}");

@@ -222,7 +222,7 @@ impl<'a> Replayer<'a> {
         }
         // Any other file is that of a crash, and may have been minimized until it is too short for its marks.
         let needs_marks = self.kmb.digest.is_some() || self.is_plain_input;
-        let vacuous = needs_marks.then(|| format!("it is inconclusive, since it did not show {missing:?}"));
+        let vacuous = needs_marks.then(|| format!("it did not show {missing:?}"));
         fix_evidence::shows_nothing(replay).map(String::from).or(vacuous)
     }
 

@@ -1,4 +1,4 @@
-//! Property: what the source of the system says of itself holds (`always!`, `unreachable!`).
+//! Assertions: what the source of the system says of itself holds (`always!`, `unreachable!`).
 //!
 //! Guaranteed as long as safety is. Source: the system itself, through the crate `properties`. The rule that is broken is the
 //! message of the property. The world collects what the code of a replica reports, and constructs the violation;

@@ -37,13 +37,13 @@ fn a_timeline_in_80_by_24() {
     let (app, _here) = stepping();
     check(
         &app,
-        &expect![[r"
+        &expect![[r#"
              vopr   1 Targets   2 Campaign   3 Failures (4)   4 Timeline   ./failures/
             failure-1.min.kmb  vsr_agreement: two histories  (reproduced)
             ┌ After event 2 at 2.000 ms ───────────────────────────────────────────────────┐
             │replica   role     status           view     op commit                        │
             │> 0       -        recovering          1      7      6                        │
-            │  1 liar  -        recovering          0      7      6                        │
+            │  1 Byz.  -        recovering          0      7      6                        │
             └──────────────────────────────────────────────────────────────────────────────┘
             ┌ Step 5 of 7 ─────────────────────────────────────────────────────────────────┐
             │      1     1.000 ms replica 1 delivered (from: ReplicaId(0), kind: Prepare)  │
@@ -61,26 +61,26 @@ fn a_timeline_in_80_by_24() {
             replica 0: view change started (view: 1)
 
 
-            ? help  q leave  ↓ ↑ j k step  → ← l h event  m M message  f F fault  v V view"]],
+            ? help  q leave  ↓ ↑ j k step  → ← l h event  m M message  f F fault  v V view"#]],
     );
 }
 
 #[test]
 fn a_timeline_in_a_wide_terminal() {
     let (app, _here) = stepping();
-    expect![[r"
+    expect![[r#"
          vopr   1 Targets   2 Campaign   3 Failures (4)   4 Timeline   ./failures/
         failure-1.min.kmb  vsr_agreement: two histories  (reproduced)
         ┌ Step 5 of 7 ───────────────────────────────────────────────────────────┐┌ After event 2 at 2.000 ms ───────────────────────────┐
         │                     replica 1 appended (op: 7)                         ││replica   role     status           view     op commit│
         │                     replica 1 sent (to: ReplicaId(0), kind: PrepareOk) ││> 0       -        recovering          1      7      6│
-        │      2     2.000 ms replica 0 crashed                                  ││  1 liar  -        recovering          0      7      6│
+        │      2     2.000 ms replica 0 crashed                                  ││  1 Byz.  -        recovering          0      7      6│
         │                     replica 0 view change started (view: 1)            ││                                                      │
         │                     replica 0 evil �[2J �                              ││                                                      │
         │                     violation vsr_agreement: two histories             ││                                                      │
         └────────────────────────────────────────────────────────────────────────┘└──────────────────────────────────────────────────────┘
 
-        ? help  q leave  ↓ ↑ j k step  → ← l h event  m M message  f F fault  v V view  x violation  a all  / n N search"]].assert_eq(&picture(&app, 130, 12));
+        ? help  q leave  ↓ ↑ j k step  → ← l h event  m M message  f F fault  v V view  x violation  a all  / n N search"#]].assert_eq(&picture(&app, 130, 12));
 }
 
 #[test]
@@ -123,7 +123,7 @@ fn the_help_is_drawn_above_the_targets() {
     press(&mut app, "1?");
     check(
         &app,
-        &expect![[r"
+        &expect![[r#"
              vopr   1 Targets   2 Campaign   3 Failures (4)   4 Timeline   ./failures/
             ┌ 60 targets and scenarios ────────────────────────────────────────────────────┐
             │target   byzantine_dvc                                                        │
@@ -139,15 +139,15 @@ fn the_help_is_drawn_above_the_targets() {
             ┌ │+ -               how many workers it has                                 │─┐
             │b│/                 show only targets with a text in them; Esc shows all    │ │
             │A│1 2 3 4 Tab       targets, campaign, failures, timeline; the next screen  │ │
-            │s│↑ ↓ k j           move; PgUp PgDn by ten; g G Home End to the ends        │ │
-            │b└──────────────────────────────────────────────────────────────────────────┘ │
+            │e│↑ ↓ k j           move; PgUp PgDn by ten; g G Home End to the ends        │ │
+            │s└──────────────────────────────────────────────────────────────────────────┘ │
+            │bugs    none                                                                  │
             │jobs    2                                                                     │
             │time    until it is stopped                                                   │
             │                                                                              │
-            │                                                                              │
             └──────────────────────────────────────────────────────────────────────────────┘
 
-            ? help  q leave  Enter start  b bugs  t time  + - jobs  / filter"]],
+            ? help  q leave  Enter start  b bugs  t time  + - jobs  / filter"#]],
     );
 }
 
