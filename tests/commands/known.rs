@@ -79,7 +79,7 @@ fn adding_keeps_the_file_and_refuses_what_shows_no_cause() {
     know(here.path());
     let written = fs::read_to_string(&path).unwrap();
     assert!(written.starts_with(comment) && written.ends_with("expires = 9999-01-01\r\n"), "{written:?}");
-    assert!(stdout(&mut vopr(here.path(), "known add first --reason again"), 0).starts_with("0 causes added"));
+    assert!(stdout(&mut vopr(here.path(), "known add first --reason again"), 0).starts_with("0 signatures added"));
     fs::write(here.path().join("input"), []).unwrap();
     stdout(&mut vopr(here.path(), "corpus export baseline input --output-dir passing"), 0);
     vopr(here.path(), "known add passing --reason x")
