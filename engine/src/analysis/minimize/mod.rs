@@ -143,6 +143,8 @@ const ALIKE_MAX: u64 = 8_192;
 const ALIKE_EVENTS: u64 = 16_000_000;
 /// Both are divided by this for a system on the async host. The search would take a minute there, mostly to find nothing.
 const ASYNC_COST: u64 = 8;
+/// And by this for the last action. Only the seed is left to vary, and a bug that needs no fault mostly shows soon.
+const LAST_ACTION_COST: u64 = 16;
 /// The number of similar cases per batch.
 const ALIKE_AT_ONCE: u64 = 64;
 
@@ -321,6 +323,7 @@ impl Shrink<Work<'_, '_>> {
         let mut draw = Draw::new(self.best.seed, "alike");
         let system = SystemEntry::find(&self.best.system).ok();
         let cost = if system.is_some_and(SystemEntry::is_async) { ASYNC_COST } else { 1 };
+        let cost = if self.best.actions.len() == 1 { LAST_ACTION_COST } else { cost };
         // A run of real processes takes as long as hundreds of others, with no more events.
         let most = if system.is_some_and(SystemEntry::is_described) { ALIKE_AT_ONCE / 2 } else { ALIKE_MAX / cost };
         let (runs, events) = (self.test.runs + most, self.test.events + ALIKE_EVENTS / cost);
