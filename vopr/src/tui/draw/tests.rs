@@ -37,7 +37,7 @@ fn a_timeline_in_80_by_24() {
     let (app, _here) = stepping();
     check(
         &app,
-        &expect![[r#"
+        &expect![[r"
              vopr   1 Targets   2 Campaign   3 Failures (4)   4 Timeline   ./failures/
             failure-1.min.kmb  vsr_agreement: two histories  (reproduced)
             ┌ After event 2 at 2.000 ms ───────────────────────────────────────────────────┐
@@ -61,14 +61,14 @@ fn a_timeline_in_80_by_24() {
             replica 0: view change started (view: 1)
 
 
-            ? help  q leave  ↓ ↑ j k step  → ← l h event  m M message  f F fault  v V view"#]],
+            ? help  q leave  ↓ ↑ j k step  → ← l h event  m M message  f F fault  v V view"]],
     );
 }
 
 #[test]
 fn a_timeline_in_a_wide_terminal() {
     let (app, _here) = stepping();
-    expect![[r#"
+    expect![[r"
          vopr   1 Targets   2 Campaign   3 Failures (4)   4 Timeline   ./failures/
         failure-1.min.kmb  vsr_agreement: two histories  (reproduced)
         ┌ Step 5 of 7 ───────────────────────────────────────────────────────────┐┌ After event 2 at 2.000 ms ───────────────────────────┐
@@ -80,7 +80,7 @@ fn a_timeline_in_a_wide_terminal() {
         │                     violation vsr_agreement: two histories             ││                                                      │
         └────────────────────────────────────────────────────────────────────────┘└──────────────────────────────────────────────────────┘
 
-        ? help  q leave  ↓ ↑ j k step  → ← l h event  m M message  f F fault  v V view  x violation  a all  / n N search"#]].assert_eq(&picture(&app, 130, 12));
+        ? help  q leave  ↓ ↑ j k step  → ← l h event  m M message  f F fault  v V view  x violation  a all  / n N search"]].assert_eq(&picture(&app, 130, 12));
 }
 
 #[test]
@@ -123,7 +123,7 @@ fn the_help_is_drawn_above_the_targets() {
     press(&mut app, "1?");
     check(
         &app,
-        &expect![[r#"
+        &expect![[r"
              vopr   1 Targets   2 Campaign   3 Failures (4)   4 Timeline   ./failures/
             ┌ 60 targets and scenarios ────────────────────────────────────────────────────┐
             │target   byzantine_dvc                                                        │
@@ -147,7 +147,7 @@ fn the_help_is_drawn_above_the_targets() {
             │                                                                              │
             └──────────────────────────────────────────────────────────────────────────────┘
 
-            ? help  q leave  Enter start  b bugs  t time  + - jobs  / filter"#]],
+            ? help  q leave  Enter start  b bugs  t time  + - jobs  / filter"]],
     );
 }
 
