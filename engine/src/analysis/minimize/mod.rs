@@ -42,6 +42,9 @@ use shrink::{Shrink, Test};
 const RUNS_BESIDE: f64 = 40.0;
 const TIME_BESIDE_MIN: Duration = Duration::from_secs(10);
 const TIME_BESIDE_MAX: Duration = Duration::from_secs(120);
+/// A dozen faults take about so many runs to shrink. A finding gets those as far as they fit into this time.
+const RUNS_ENOUGH: f64 = 160.0;
+const TIME_ENOUGH_MAX: Duration = Duration::from_secs(40);
 /// With at most so many actions, a file is worth reading even if it is not minimal.
 const READABLE: usize = 5;
 
@@ -88,7 +91,8 @@ pub struct Minimizer<'a> {
 
 /// The time for minimizing one finding of a search that has taken so long for so many runs.
 pub fn time_for_one(search: Duration, runs: u64) -> Duration {
-    search.mul_f64(RUNS_BESIDE / runs.max(1) as f64).clamp(TIME_BESIDE_MIN, TIME_BESIDE_MAX)
+    let time_of = |count: f64| search.mul_f64(count / runs.max(1) as f64);
+    time_of(RUNS_BESIDE).max(time_of(RUNS_ENOUGH).min(TIME_ENOUGH_MAX)).clamp(TIME_BESIDE_MIN, TIME_BESIDE_MAX)
 }
 
 /// The time for the next of `left` findings, when `spent` has gone into minimizing the others. All together get a quarter of
@@ -419,7 +423,8 @@ mod tests {
         let seconds = Duration::from_secs;
         let cheap = [(1, 1, 10), (45, 10, 11), (240, 10, 60), (3_600, 10, 100)].map(|row| (row, 1_000_000));
         let costly = [(60, 1, 80), (3_600, 1, 120), (3_600, 10, 900)].map(|row| (row, 30));
-        for ((search, findings, all), runs) in cheap.into_iter().chain(costly) {
+        let of_tests = [((5, 1, 20), 40), ((20, 1, 40), 40)];
+        for ((search, findings, all), runs) in cheap.into_iter().chain(costly).chain(of_tests) {
             let next = |spent, left| {
                 spent + time_for_next((seconds(search), runs), seconds(spent), left).map_or(0, |it| it.as_secs())
             };
