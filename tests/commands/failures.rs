@@ -188,3 +188,16 @@ fn an_explanation_keeps_the_lost_message_and_the_acknowledgement_of_the_other_en
     let forked = explained("two-entries-for-one-view");
     assert_eq!(forked.matches("acknowledges op 23").count(), 2, "{forked}");
 }
+
+#[test]
+#[cfg(all(feature = "kimberlite", target_os = "linux"))]
+#[ignore = "a sweep, for .ci/run"]
+fn the_last_action_of_a_failure_costs_few_runs() {
+    let here = directory();
+    let search = "fuzz swizzle_clogging --system kimberlite --stop-on-first --seed 1 --no-minimize";
+    vopr(here.path(), search).env_remove("VOPR_NO_SEEDS").assert().code(1);
+    let file = &crate::support::kmb_files(&here.path().join("failures"))[0];
+    let report = stdout(vopr(here.path(), "minimize --output small.kmb").arg(file), 0);
+    let runs = report.split_once("no action can be left out; ").unwrap().1.split(' ').next().unwrap();
+    assert!(report.contains(" before, 1 now") && runs.replace(',', "").parse::<u32>().unwrap() < 1_000, "{report}");
+}

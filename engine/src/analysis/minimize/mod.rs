@@ -42,7 +42,7 @@ use shrink::{Shrink, Test};
 const RUNS_BESIDE: f64 = 40.0;
 const TIME_BESIDE_MIN: Duration = Duration::from_secs(10);
 const TIME_BESIDE_MAX: Duration = Duration::from_secs(120);
-/// A dozen faults take about so many runs to shrink. A finding gets those as far as they fit into this time.
+/// A dozen faults take about a hundred runs to shrink. So a finding gets more runs, as far as they fit into this time.
 const RUNS_ENOUGH: f64 = 160.0;
 const TIME_ENOUGH_MAX: Duration = Duration::from_secs(40);
 /// With at most so many actions, a file is worth reading even if it is not minimal.
