@@ -63,6 +63,14 @@ impl Cargo {
         flags.cloned().chain(self.options(&WITH_VALUES)).collect()
     }
 
+    /// The folder in which it was typed, unless it has an option that `vopr repro` would not give to its own build.
+    pub fn folder_if_plain(&self) -> Option<&Path> {
+        let has_flag = self.words.iter().any(|word| word.ends_with("-features"));
+        let is_plain =
+            !has_flag && self.options(&["--features", "-F", "--manifest-path", "--config", "--target-dir"]).is_empty();
+        self.process.as_ref().filter(|_| is_plain).map(|(folder, _)| folder.as_path())
+    }
+
     /// Those of these options that it has, each with its value.
     fn options(&self, names: &[&str]) -> Vec<String> {
         let (mut words, mut kept) = (self.words.iter().take_while(|word| *word != "--"), Vec::new());

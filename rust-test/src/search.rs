@@ -134,7 +134,7 @@ impl<'a> Search<'a> {
     /// Fails unless the saved failure is fixed.
     fn replay(&self, file: &Path, cluster: &Path) -> Result<(), String> {
         let (ended, copy) = self.repro(file, cluster)?;
-        let (name, closer) = (self.shown(file), self.commands(&copy, cluster));
+        let (name, closer) = (self.shown(file), self.commands(file, &copy, cluster));
         match ended.code {
             Some(0) => println!("{name} no longer fails"),
             Some(VIOLATION) if !failure_files(&self.work.join(OTHERS))?.is_empty() => {
@@ -191,7 +191,7 @@ impl<'a> Search<'a> {
             }
             Ok(_) => (
                 format!("It is saved in {}, and runs first from now on. Commit that file.", self.shown(&saved)),
-                Some(self.commands(file, cluster)),
+                Some(self.commands(&saved, file, cluster)),
             ),
         };
         let commands = commands.unwrap_or_else(|| format!("To replay it: {}", self.typed("repro", file, cluster)));
@@ -206,8 +206,12 @@ impl<'a> Search<'a> {
         Ok((code == Some(0)).then(|| story.into()))
     }
 
-    fn commands(&self, file: &Path, cluster: &Path) -> String {
-        let all_lines = self.typed("repro --verbose", file, cluster);
+    /// `replayed` has the run of the saved failure that fails in this build.
+    fn commands(&self, saved: &Path, replayed: &Path, cluster: &Path) -> String {
+        let all_lines = match self.program.short_path(saved) {
+            Some(saved) => format!("{} repro --verbose {}", quoted(&self.vopr), quoted(saved)),
+            None => self.typed("repro --verbose", replayed, cluster),
+        };
         format!("To replay it: {}\nFor the whole log: {all_lines}", self.program.command())
     }
 

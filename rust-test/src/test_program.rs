@@ -59,6 +59,12 @@ impl TestProgram {
         options
     }
 
+    /// A saved failure as the user would type it, if vopr can find and build this test by that path alone.
+    pub fn short_path<'a>(&self, saved: &'a Path) -> Option<&'a Path> {
+        let folder = self.cargo.folder_if_plain().filter(|_| self.profile == self.build_folder.join("debug"))?;
+        Some(saved.strip_prefix(folder).unwrap_or(saved))
+    }
+
     /// The command that runs this test again.
     pub fn command(&self) -> String {
         let is_ignored = env::args_os().any(|it| it == "--ignored" || it == "--include-ignored");

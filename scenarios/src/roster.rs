@@ -305,6 +305,21 @@ mod tests {
     }
 
     #[test]
+    fn each_node_leaves_the_cluster_as_often() {
+        let layout = Layout { nodes: Some(4), operations: vec![Fault::Reconfiguration], ..Layout::default() };
+        let scenario = Scenario::find("administration").unwrap().in_layout(Box::leak(Box::new(layout)));
+        let mut removals = [0; 4];
+        for what in actions(&with_roster(scenario, Some(Box::leak(Box::default())))) {
+            assert!(!matches!(what, ActionKind::Reconfigure { .. }));
+            if let ActionKind::Readmit { target: Target::Replica(id) } = what {
+                removals[id.index()] += 1;
+            }
+        }
+        let mean = removals.iter().sum::<u32>() / 4;
+        assert!(mean > 100 && removals.iter().all(|it| it.abs_diff(mean) < mean / 5), "{removals:?}");
+    }
+
+    #[test]
     fn random_runs_get_the_exact_faults_that_their_scenario_is_about() {
         let has = |name, is_it: fn(ActionKind) -> bool| {
             let roster = Roster { has_connections: true, ..Roster::default() };

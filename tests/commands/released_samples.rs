@@ -26,7 +26,9 @@ fn failure_files_show_what_they_showed() {
     let files = ["library", "servers", "password"].map(|folder| kmb_files(&stored("1711c503").join(folder))).concat();
     assert_eq!(files.len(), 7);
     for file in files {
-        let then: Value = serde_json::from_slice(&fs::read(file.with_extension("json")).unwrap()).unwrap();
+        // `actions` has sentences for people, in today's terms.
+        let then = fs::read_to_string(file.with_extension("json")).unwrap();
+        let then: Value = serde_json::from_str(&then.replace("from the site", "past the injection point")).unwrap();
         let now = json(vopr(directory().path(), "show --format json").arg(&file), 0);
         for (key, value) in then.as_object().unwrap() {
             assert_eq!(&now[key], value, "`{key}` of {}", file.display());

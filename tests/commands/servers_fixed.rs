@@ -31,7 +31,9 @@ fn found() -> tempfile::TempDir {
     write(here.path(), BOOKS, CLUSTER);
     stdout(&mut vopr(here.path(), &format!("{RUN} cluster.toml")), 1);
     let bytes = fs::read(&kmb_files(&here.path().join("failures"))[0]).expect("a file");
-    assert!(!String::from_utf8_lossy(&bytes).contains("secret"));
+    for private in ["secret", "sleep 9999", here.path().to_str().expect("a path")] {
+        assert!(!String::from_utf8_lossy(&bytes).contains(private), "the file has {private}");
+    }
     let old = Failure { cluster: None, ..Failure::decode(&bytes).expect("a failure") };
     fs::write(here.path().join("old.kmb"), old.encode_as_it_is().expect("a failure")).expect("a file");
     fs::write(here.path().join("new.kmb"), bytes).expect("a file");

@@ -240,7 +240,7 @@ fn the_first_probes_find_writes_behind_a_torn_record() {
     vopr(here.path(), &format!("{fuzz} planted")).assert().code(1);
     let file = &kmb_files(&here.path().join("planted"))[0];
     let story = stdout(vopr(here.path(), "explain --system cluster.toml").arg(file), 0);
-    assert!(story.contains("restart them, 600 ms from the site"), "{story}");
+    assert!(story.contains("restart them, 600 ms past the injection point"), "{story}");
 }
 
 #[test]

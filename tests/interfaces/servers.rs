@@ -61,7 +61,8 @@ fn a_reload_replays_the_servers_as_they_are_now() {
     assert!(dashboard.text(link).contains("reproduced"));
     node(1);
     let page = dashboard.text(link);
-    assert!(page.contains("Run again here") && !page.contains("reproduced"), "{page}");
+    let told = says(here.path(), &format!("repro --other-seeds 4 {}", failure(here.path())), 0, &["fixed: "]);
+    assert!(page.contains("Run again here") && page.contains(told.lines().last().expect("a verdict")), "{page}");
 }
 
 #[test]

@@ -82,7 +82,7 @@ pub(crate) fn at_site(AtSite { name, delay, .. }: AtSite, clock: Clock) -> Strin
     match (delay, name.text()) {
         (0, Some(_)) => format!("just {name}"),
         (0, None) => format!("at the injection point {name}"),
-        _ => format!("{} from the site \"{name}\"", clock.time(delay)),
+        _ => format!("{} past the injection point \"{name}\"", clock.time(delay)),
     }
 }
 

@@ -335,3 +335,23 @@ impl Engine {
         self.runner.properties()
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use sim::{Branch, Onward};
+
+    use super::*;
+    use crate::systems::REFERENCE;
+
+    #[test]
+    fn the_samples_of_a_bisection_share_their_beginning() {
+        let case = scenarios::Scenario::find("baseline").unwrap().random_case("vsr", &[], 1);
+        let (mut sampler, mut plain) = (Engine::for_variants(&REFERENCE, true), Engine::without_coverage(&REFERENCE));
+        let after = plain.run(&case, RunOptions::PLAIN).events / 2;
+        let options = RunOptions { branch: Some(Branch { after, onward: Onward::Planless }), ..RunOptions::PLAIN };
+        sampler.run(&case, options);
+        let sample = sampler.run(&case, options);
+        assert_eq!(sample.digest, plain.run(&case, options).digest);
+        assert!(sampler.simulated() < sample.events * 2 / 3, "{} of {}", sampler.simulated(), sample.events);
+    }
+}

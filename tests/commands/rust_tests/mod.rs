@@ -73,11 +73,21 @@ fn the_failure_of_a_new_project_is_saved_survives_a_rebuild_and_passes_once_fixe
     let found = says(
         &mut cargo(&shop, "test"),
         false,
-        &[&shown[..], &["the power failure dropped", "the only data that is lost", ".min.kmb", "servers: store"]]
+        &[&shown[..], &["the power failure dropped", "the only data that is lost", "the test no_order_is_lost: store"]]
             .concat(),
     );
     assert!(found.contains("Fault, action 1 of 1: crash store") && found.contains(" is lost`\n"), "{found}");
     assert_eq!(kmb_files(&shop.join("vopr-regressions/vopr/no_order_is_lost")).len(), 1);
+
+    let log = found.lines().find_map(|line| line.strip_prefix("For the whole log: ")?.split_once(' ')).unwrap().1;
+    assert!(
+        log.starts_with("repro --verbose vopr-regressions/vopr/no_order_is_lost/") && log.ends_with(".kmb"),
+        "{log}"
+    );
+    let mut log = vopr(&shop, log);
+    let log =
+        stdout(log.env("CARGO_TARGET_DIR", format!("{FOLDER}/target")).env("CARGO_PROFILE_DEV_DEBUG", "false"), 1);
+    assert!(log.contains("the same violation and the same digest"), "{log}");
 
     let replay = found.lines().find_map(|line| line.strip_prefix("To replay it: cargo ")).unwrap();
     let edit = |old: &str, new: &str| {
@@ -181,7 +191,11 @@ fn a_known_bug_fails_only_as_a_regression() {
 #[test]
 fn the_final_check_sees_what_the_last_fault_has_left() {
     says(&mut case("finally_with_syncs"), true, &[]);
-    says(&mut case("finally_without_syncs"), false, &["final_check: ", "the number is lost"]);
+    let mut with_feature = cargo(store(), "test --test cases --features campaign -- --exact finally_without_syncs");
+    let words = ["final_check: ", "Fault of the test: crash store", ".min.kmb --system "];
+    let told = says(&mut with_feature, false, &words);
+    let last = told.lines().rfind(|line| line.contains(" ms  "));
+    assert!(last.is_some_and(|it| it.contains("test panics at") && it.ends_with("the number is lost")), "{told}");
 }
 
 #[test]
@@ -299,7 +313,9 @@ fn a_second_bug_is_told_and_saved_and_a_saved_file_needs_no_cluster_file() {
         vopr.env("CARGO_PROFILE_DEV_DEBUG", "false").env("TMPDIR", FOLDER);
         vopr
     };
-    assert!(stdout(&mut with_file("repro"), 1).contains("the same violation and the same digest"));
+    let replayed = stdout(&mut with_file("repro"), 1);
+    assert!(replayed.contains("the same violation and the same digest") && !replayed.contains("differs"), "{replayed}");
+    assert!(replayed.contains(" 1 action done"), "{replayed}");
     let shown = stdout(&mut with_file("show"), 0);
     assert!(shown.contains("next_bug in cases\nhosts      store\n") && !shown.contains("workload"), "{shown}");
     let paused = with_file("repro --break-at 2").assert().code(1);

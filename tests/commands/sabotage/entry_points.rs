@@ -243,6 +243,7 @@ fn a_fuzz_target_minimizes_a_corpus_of_thin_inputs() {
         trial.exits_with(&ended, &[0]);
         let kept = trial.here.path().join("empty").read_dir().unwrap().count();
         trial.require(&ended, kept > 0 && !ended.says("attempt 2"), "some inputs, at the first attempt");
+        trial.require(&ended, kept < MANY as usize / 2, "few of the inputs, which differ only in their seeds");
     });
 }
 

@@ -62,6 +62,12 @@ pub(super) fn weigh(entries: &mut [StoryEntry], engine: &Engine, violation: Opti
     raise_rare_lines(entries);
     raise_lasting_lines(entries, engine);
     weigh_by_kind(entries);
+    // The final check is repeated until its deadline, and the violation quotes its last attempt.
+    if violation.is_some_and(|it| it.invariant == "final_check")
+        && let Some(last) = entries.iter_mut().rfind(|entry| entry.kind == Kind::Error)
+    {
+        last.weight = last.weight.max(AT_VIOLATION);
+    }
     drop_survived_calls(entries, violation);
 }
 

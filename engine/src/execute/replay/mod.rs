@@ -41,6 +41,8 @@ use sim::Outcome;
 
 /// A replay goes on past at most so many other rules. Each takes another run.
 const PASSED_MAX: usize = 32;
+/// The default for the number of similar runs.
+pub const OTHER_SEEDS: u64 = 200;
 
 /// The verdict on a failure file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -129,6 +131,19 @@ impl Replay {
         last.or(self.is_earlier_step.then_some(first))
     }
 
+    /// The verdict for people.
+    pub fn words(&self, kmb: &Failure) -> &'static str {
+        match self.verdict {
+            _ if self.case.seed != kmb.case.seed && kmb.is_reproduced_by(&self.outcome) => {
+                "reproduced: the same violation under another seed"
+            }
+            Replayed::Compared(Comparison::NoViolation) if !description::withdrawn(&kmb.case).is_empty() => {
+                "not reproduced: no violation without that bug"
+            }
+            verdict => verdict.words(),
+        }
+    }
+
     /// A line for each way in which the run differs from a plain run of the stored case.
     pub fn adjustments(&self) -> Vec<String> {
         let bugs = self.former_bugs.iter().map(|bug| {
@@ -174,10 +189,10 @@ impl<'a> Replayer<'a> {
         Replayer { is_plain_input, ..self }
     }
 
-    /// If one run cannot show a fix, so many other seeds are tried, as long as this process has used less than this time.
+    /// If one run cannot show a fix, so many other seeds are tried, within a quarter of this process's time limit.
     #[must_use]
-    pub fn with_other_seeds(self, seeds_max: u64, seeds_until: Duration) -> Self {
-        Replayer { seeds_max, seeds_until, ..self }
+    pub fn with_other_seeds(self, seeds_max: u64, time_limit: Duration) -> Self {
+        Replayer { seeds_max, seeds_until: time_limit / 4, ..self }
     }
 
     /// Replays the file on an engine of its system.

@@ -291,7 +291,7 @@ action_kinds! {
         /// Selects the new random decisions; 0 keeps the old ones.
         draws: u16 = Draws,
     } => Branch, "begin the next part of the schedule{}", anew(draws);
-    /// Begins the heal phase now, and clients send no new requests. The run ends as soon as the cluster has converged.
+    /// Ends all faults now, and clients send no new requests. The run ends as soon as the cluster has converged.
     39 once Heal => Heal, "end all faults and the workload";
     /// Cuts one link, in one direction.
     40 lasts Link {

@@ -170,7 +170,8 @@ impl<'a> Report<'a> {
         let is_misleading = self.system.is_described() && scenarios::Scenario::find(&case.scenario).is_some();
         let scenario =
             if is_misleading { String::new() } else { format!(", scenario {}", format::printable(&case.scenario)) };
-        let system = self.system.title();
+        let test = self.kmb.cluster.as_ref().and_then(|it| it.id.test.as_ref());
+        let system = test.map_or_else(|| self.system.title(), |it| format::printable(&format!("the test {}", it.name)));
         let replicas = self.system.wording().cluster(self.replicas);
         format!("{system}{scenario}: {replicas}{liars}{quorums}")
     }

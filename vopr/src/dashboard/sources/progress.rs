@@ -19,9 +19,12 @@ pub(super) fn report(system: &SystemEntry, kmb: &Failure) {
     let (Some(mut file), Some(cluster)) = (file, system.description()) else { return };
     let end = kmb.expected.as_ref().map_or(kmb.case.config.heal_at, |violation| violation.at).max(1);
     std::thread::spawn(move || {
+        // Similar runs begin at 0 again.
+        let mut now = 0;
         loop {
             std::thread::sleep(EVERY);
-            if let now @ 1.. = cluster.time_recorded() {
+            now = cluster.time_recorded().max(now);
+            if now > 0 {
                 let _ = file.rewind().and_then(|()| file.write_all(&[(now.min(end) * 100 / end) as u8]));
             }
         }

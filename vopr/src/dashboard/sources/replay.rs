@@ -19,8 +19,10 @@ use engine::base::error::Error;
 use engine::base::{format, printed, system_file};
 use engine::campaigns::campaign_log::now;
 use engine::campaigns::data_dir::ListedFailure;
-use engine::execute::replay::{Replayed, Replayer};
+use engine::execute::replay::recheck::Recheck;
+use engine::execute::replay::{OTHER_SEEDS, Replayed, Replayer};
 use engine::process::report::report_on;
+use engine::process::subprocess::Limits;
 use engine::stored::comparison::Comparison;
 use engine::stored::description;
 use engine::stored::kmb::Failure;
@@ -99,8 +101,14 @@ impl Replay {
     pub fn of(kmb: &Failure) -> Result<Replay, Error> {
         let mut engine = Engine::for_case(&kmb.case)?;
         progress::report(engine.system(), kmb);
-        let replay = printed::recorded(|| Replayer::new(kmb, &Known::default()).recording().replay(&mut engine))?;
-        let outcome = &replay.outcome;
+        let known = Known::default();
+        let replayer =
+            Replayer::new(kmb, &known).recording().with_other_seeds(OTHER_SEEDS, Limits::usual().time_of_a_run());
+        let Recheck { replay, .. } = printed::recorded(|| Recheck::of(&replayer, &mut engine))??;
+        let (outcome, result) = (&replay.outcome, replay.words(kmb));
+        let similar = (replay.case.seed != kmb.case.seed)
+            .then(|| Failure::new(replay.case.clone(), &kmb.system_version, kmb.origin.clone(), Some(outcome)));
+        let kmb = similar.as_ref().unwrap_or(kmb);
         let end = kmb.expected.as_ref().map_or(u64::MAX, |expected| expected.event);
         let notable = engine.recorded().iter().filter(|seen| seen.event <= end && format::notable(&seen.what));
         let narrator = engine.narrator();
@@ -128,7 +136,7 @@ impl Replay {
         });
         Ok(Replay {
             at: now(),
-            result: replay.verdict.words().to_string(),
+            result: result.to_string(),
             same: replay.verdict == Replayed::Compared(Comparison::Same),
             events: outcome.events,
             time: Clock::of_run(&engine).time(outcome.time),

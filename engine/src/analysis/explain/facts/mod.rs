@@ -337,7 +337,10 @@ impl<'a> Facts<'a> {
                     what if what.fault() == Fault::Burst => "traffic",
                     _ => "fault",
                 };
-                self.add_sentence(seen, weight, format!("{kind}, action {number} of {of}: {what}"));
+                // A fault of the test has an action for each time that it may be injected.
+                let is_cued = scenarios::is_cued(&self.case.actions[usize::from(begun.action)]);
+                let which = if is_cued { " of the test".into() } else { format!(", action {number} of {of}") };
+                self.add_sentence(seen, weight, format!("{kind}{which}: {what}"));
             }
             Observation::Lied { kind, field, how, .. } => {
                 self.describe_initial_state(seen);

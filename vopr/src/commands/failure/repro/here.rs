@@ -39,7 +39,7 @@ pub(super) fn run(common: &Common, arguments: &Arguments, kmb: &Failure, record:
     } else if let Some(event) = arguments.break_at {
         engine.pause_before(event, debugger::stop);
     } else if !arguments.no_check_invariants {
-        replayer = replayer.with_other_seeds(arguments.other_seeds, arguments.limits.of_a_run().time_of_a_run() / 4);
+        replayer = replayer.with_other_seeds(arguments.other_seeds, arguments.limits.of_a_run().time_of_a_run());
     }
     let Recheck { replay, differences } = if common.verbose {
         printed::recorded(|| Recheck::of(&replayer.recording(), &mut engine))??

@@ -48,7 +48,7 @@ pub(crate) struct Arguments {
     #[arg(long, conflicts_with_all = ["renew", "target", "break_at", "no_check_invariants"])]
     mark_fixed: bool,
     /// If one run without a violation cannot show a fix, as for servers, try this many similar runs, within a quarter of --time-limit
-    #[arg(long, value_name = "N", default_value_t = 200)]
+    #[arg(long, value_name = "N", default_value_t = engine::execute::replay::OTHER_SEEDS)]
     other_seeds: u64,
     /// The files are raw inputs (libFuzzer's crash-..., AFL++'s crashes) of this fuzz target [default: the target in their path]
     #[arg(long, value_name = "NAME")]

@@ -103,6 +103,8 @@ impl Report<'_> {
     fn list_differences(&self, text: &mut String) {
         let is_same_run = self.kmb.digest.is_none_or(|digest| digest == self.replay.outcome.digest);
         match self.differences {
+            // They have had no effect.
+            _ if self.kmb.digest == Some(self.replay.outcome.digest) && !self.verbose => {}
             None | Some([]) if is_same_run || !self.engine.system().is_described() => {}
             None => text.push_str("the file does not record its cluster, so vopr cannot name what differs\n"),
             Some([]) => text.push_str("the run differs, although nothing that the file records does\n"),
@@ -164,15 +166,10 @@ impl Report<'_> {
         if matches!(replay.verdict, Replayed::Changed | Replayed::Undecided) && had_a_bug && !self.is_marked {
             text.push_str("search for the bug again; if you know that it is gone, --mark-fixed says so in the file\n");
         }
-        let words = replay.verdict.words();
+        let words = replay.words(kmb);
         let (style, words) = match replay.verdict {
             _ if self.is_marked => (GOOD, "marked as fixed: the file has today's revision now"),
-            _ if self.other_seed().is_some() && !is_absent => {
-                (DOUBTFUL, "reproduced: the same violation under another seed")
-            }
-            Replayed::Compared(Comparison::NoViolation) if !description::withdrawn(&kmb.case).is_empty() => {
-                (GOOD, "not reproduced: no violation without that bug")
-            }
+            _ if self.other_seed().is_some() && !is_absent => (DOUBTFUL, words),
             Replayed::Compared(Comparison::Same | Comparison::New) => (BAD, words),
             Replayed::Compared(Comparison::NoViolation | Comparison::StillNone) => (GOOD, words),
             _ => (DOUBTFUL, words),
@@ -239,10 +236,10 @@ fn describe(kmb: &Failure, outcome: &Outcome, clock: Clock, text: &mut String) {
     };
     let _ = writeln!(
         text,
-        "{} events, {} of simulated time, {committed}{} actions done, {} skipped, digest {:016x}",
+        "{} events, {} of simulated time, {committed}{} done, {} skipped, digest {:016x}",
         outcome.events,
         clock.time(outcome.time),
-        outcome.actions_done,
+        count(outcome.actions_done as usize, "action", "actions"),
         outcome.actions_skipped,
         outcome.digest
     );
