@@ -9,7 +9,7 @@ use axum::http::{HeaderMap, StatusCode, header};
 use axum::middleware::from_fn_with_state;
 use axum::response::{Html, IntoResponse, Redirect, Response};
 use axum::routing::{get, post};
-use maud::{Markup, html};
+use maud::html;
 use scenarios::Scenario;
 use tokio::time::timeout;
 
@@ -83,7 +83,7 @@ async fn about_data(
     dashboard: Arc<Dashboard>,
     section: Section,
     title: &'static str,
-    content: impl FnOnce(&Directory, &Dashboard) -> Markup + Send + 'static,
+    content: impl FnOnce(&Directory, &Dashboard) -> maud::Html + Send + 'static,
 ) -> Result<Html<String>, Response> {
     run_blocking(move || {
         let data = dashboard.store.read()?;
@@ -100,7 +100,7 @@ fn missing(text: &str) -> Response {
     failed(StatusCode::NOT_FOUND, "Not found", text)
 }
 
-fn shown(section: Section, title: &str, content: &Markup) -> Html<String> {
+fn shown(section: Section, title: &str, content: &maud::Html) -> Html<String> {
     Html(page(section, title, content).into_string())
 }
 

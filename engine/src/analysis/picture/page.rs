@@ -1,6 +1,6 @@
 //! The picture as a part of a page. It needs no script, and the styles [`svg::STYLE`] and [`svg::STYLE_DARK`].
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::layout::Layout;
 use super::words::{SENTENCE_MAX, shortened};
@@ -10,7 +10,7 @@ use super::{Picture, svg};
 const TABLE_MAX: usize = 2_100;
 
 /// The verdict in words.
-pub fn heading(picture: &Picture) -> Markup {
+pub fn heading(picture: &Picture) -> Html {
     let heading = &picture.heading;
     html! {
         h1.violation[heading.is_violation] { (shortened(&heading.title, SENTENCE_MAX)) }
@@ -22,7 +22,7 @@ pub fn heading(picture: &Picture) -> Markup {
 }
 
 /// The witness with its neighbourhood. The reader can unfold more of the history. `id` is unique in the page.
-pub fn figure(picture: &Picture, id: &str) -> Markup {
+pub fn figure(picture: &Picture, id: &str) -> Html {
     let (near, wide) = (svg::near(picture), Layout::new(picture, svg::WIDE));
     let drawing = svg::embedded(picture, &near, id, true);
     let listed = &picture.calls[picture.calls.len().saturating_sub(TABLE_MAX)..];

@@ -1,6 +1,6 @@
 //! The SVG element that the parts of a picture are added to, from top to bottom.
 
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 
 use super::words::shortened;
 use super::{Picture, Role};
@@ -12,7 +12,7 @@ pub(super) const LINE: usize = 19;
 /// A drawing with its size.
 pub struct Drawing {
     /// The `svg` element.
-    pub markup: Markup,
+    pub markup: Html,
     /// The width in pixels.
     pub width: usize,
     /// The height in pixels.
@@ -21,7 +21,7 @@ pub struct Drawing {
 
 /// A drawing that grows downward.
 pub(super) struct Sheet {
-    body: String,
+    parts: Vec<Html>,
     pub width: usize,
     /// The top of the next part.
     pub y: usize,
@@ -31,11 +31,11 @@ pub(super) struct Sheet {
 
 impl Sheet {
     pub(super) fn new(width: usize, id: &str) -> Self {
-        Sheet { body: String::new(), width, y: 6, tip: format!("{id}-tip") }
+        Sheet { parts: Vec::new(), width, y: 6, tip: format!("{id}-tip") }
     }
 
-    pub(super) fn add(&mut self, height: usize, part: &Markup) {
-        self.body.push_str(&part.0);
+    pub(super) fn add(&mut self, height: usize, part: &Html) {
+        self.parts.push(part.clone());
         self.y += height;
     }
 
@@ -44,7 +44,7 @@ impl Sheet {
         self.add(LINE, &html! { text class=(class) x=(x) y=(self.y + 14) { (text) } });
     }
 
-    pub(super) fn arrow(&self, path: &str) -> Markup {
+    pub(super) fn arrow(&self, path: &str) -> Html {
         html! { path.order d=(path) marker-end={ "url(#" (self.tip) ")" } {} }
     }
 
@@ -58,7 +58,7 @@ impl Sheet {
                     marker id=(self.tip) viewBox="0 0 10 10" refX="9" refY="5" markerWidth="10" markerHeight="10"
                         markerUnits="userSpaceOnUse" orient="auto" { path.tip d="M0 1L10 5L0 9z" {} }
                 }
-                (PreEscaped(self.body))
+                @for part in &self.parts { (part) }
             }
         };
         Drawing { markup, width, height }

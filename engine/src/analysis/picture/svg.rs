@@ -1,6 +1,6 @@
 //! The picture as SVG. From top to bottom: the verdict, a cycle if there is one, the faults, the clients, the nodes, a legend, and the reasons.
 
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 use sim::history::Arrow;
 
 use super::layout::{Bar, Layout, Room, Stretch};
@@ -56,7 +56,7 @@ pub fn standalone(picture: &Picture) -> Drawing {
     sheet.add(
         0,
         &html! {
-            style { (PreEscaped(STYLE)) "@media (prefers-color-scheme: dark) {" (PreEscaped(STYLE_DARK)) "}" }
+            style { (crate::analysis::timeline::svg::css(STYLE, STYLE_DARK)) }
             rect.paper width="100%" height="100%" {}
         },
     );
@@ -204,7 +204,7 @@ fn stretches(name: &str, class: &str, stretches: &[Stretch<'_>], sheet: &mut She
 }
 
 /// The numbers of the calls that are not drawn. Numbers that would touch are added up.
-fn gaps(layout: &Layout<'_>, y: usize) -> Markup {
+fn gaps(layout: &Layout<'_>, y: usize) -> Html {
     let mut merged: Vec<(usize, usize)> = Vec::new();
     for (x, count) in &layout.gaps {
         match merged.last_mut() {
@@ -230,7 +230,7 @@ fn bar_top(bar: &Bar<'_>, top: usize) -> usize {
     top + bar.row * ROW + 17
 }
 
-fn call(picture: &Picture, bar: &Bar<'_>, top: usize) -> Markup {
+fn call(picture: &Picture, bar: &Bar<'_>, top: usize) -> Html {
     let (x, y, call) = (LEFT + bar.from, bar_top(bar, top), bar.call);
     let place = [
         call.is_final.then(|| "final read".to_string()),
@@ -254,7 +254,7 @@ fn arrow(
     top: usize,
     sheet: &Sheet,
     labels: &mut Vec<(usize, usize, String)>,
-) -> Markup {
+) -> Html {
     let (Some(from), Some(to)) = (layout.bar(arrow.from), layout.bar(arrow.to)) else { return html! {} };
     let (from_top, to_top) = (bar_top(from, top), bar_top(to, top));
     // Arrows in opposite directions begin and end at different parts of their bars.

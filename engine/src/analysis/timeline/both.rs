@@ -1,6 +1,6 @@
 //! The two drawings of a run: the history of its clients, and the lanes of its replicas. Decides which of them a format shows.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use sim::Outcome;
 
 use crate::analysis::picture::{self, Picture};
@@ -88,7 +88,7 @@ impl Drawings {
     }
 
     /// The drawings for a page that includes the styles and the script. `id` is unique in the page.
-    pub fn figures(&self, id: &str) -> Markup {
+    pub fn figures(&self, id: &str) -> Html {
         if let Some(servers) = &self.servers {
             return servers.figures(&self.shown(), &self.history, id, &self.labels);
         }

@@ -1,6 +1,6 @@
 //! The vertical layout of a drawing, from top to bottom: heading, faults, lanes, clients, legend.
 
-use maud::Render;
+use maud::{Output, ToHtml};
 use sim::Time;
 
 use crate::analysis::timeline::model::{Fault, Timeline};
@@ -11,10 +11,10 @@ use crate::systems::Wording;
 /// A number, rendered with one decimal.
 pub(super) struct N(pub(super) f64);
 
-impl Render for N {
-    fn render_to(&self, buffer: &mut String) {
+impl ToHtml for N {
+    fn append_html_to(&self, output: &mut Output) {
         let text = format!("{:.1}", self.0);
-        buffer.push_str(text.strip_suffix(".0").unwrap_or(&text));
+        output.push(text.strip_suffix(".0").unwrap_or(&text));
     }
 }
 

@@ -1,7 +1,7 @@
 //! Chooses the drawings for a cluster of servers. If the clients of a workload have seen the violation, their history comes first.
 //! Otherwise the sequence diagram does.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use sim::{Case, Outcome, Verdict};
 
 use super::sequence::{BRIEF, FULL, Sequence};
@@ -50,7 +50,7 @@ impl Machines {
         Sequence::new(timeline, &self.story, BRIEF).drawing(true).into_string() + "\n"
     }
 
-    pub(super) fn figures(&self, timeline: &Timeline, history: &Picture, id: &str, labels: &Labels) -> Markup {
+    pub(super) fn figures(&self, timeline: &Timeline, history: &Picture, id: &str, labels: &Labels) -> Html {
         let clients =
             html! { h3 { "What the clients saw" } (picture::page::figure(history, &format!("{id}-history"))) };
         let [brief, full] = [BRIEF, FULL].map(|most| Sequence::new(timeline, &self.story, most));

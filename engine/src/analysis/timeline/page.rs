@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use maud::{DOCTYPE, Markup, PreEscaped, html};
+use maud::{DOCTYPE, Html, html};
 use sim::{MessageKind, Time};
 
 use crate::analysis::picture::{self, Picture};
@@ -27,7 +27,7 @@ pub fn file(timeline: &Timeline) -> String {
     with_figures(timeline, &figure(timeline, "t"))
 }
 
-pub(super) fn with_figures(timeline: &Timeline, figures: &Markup) -> String {
+pub(super) fn with_figures(timeline: &Timeline, figures: &Html) -> String {
     let title = timeline.shown_finding().map_or(timeline.scenario.clone(), |finding| finding.invariant);
     let body = html! { (heading(timeline)) (figures) (help()) (events(timeline)) };
     document(&format!("{title} in {}", timeline.scenario), &body)
@@ -39,9 +39,9 @@ pub fn of_history(history: &Picture) -> String {
     document(&picture::shortened(&history.heading.title, 100), &body)
 }
 
-fn document(title: &str, body: &Markup) -> String {
+fn document(title: &str, body: &Html) -> String {
     // The nonce cannot be predicted before the page is generated, least of all by the content of the page.
-    let nonce = blake3::hash(body.0.as_bytes()).to_hex();
+    let nonce = blake3::hash(body.clone().into_string().as_bytes()).to_hex();
     let policy = format!("default-src 'none'; style-src 'nonce-{nonce}'; script-src 'nonce-{nonce}'; base-uri 'none'");
     let page = html! {
         (DOCTYPE)
@@ -52,14 +52,14 @@ fn document(title: &str, body: &Markup) -> String {
                 meta name="viewport" content="width=device-width, initial-scale=1";
                 meta name="color-scheme" content="light dark";
                 title { (title) }
-                style nonce=(nonce) { (PreEscaped(svg::STYLE)) (PreEscaped(picture::svg::STYLE)) (PreEscaped(STYLE)) }
+                style nonce=(nonce) { (Html::from_already_escaped([svg::STYLE, picture::svg::STYLE, STYLE].concat())) }
                 style nonce=(nonce) media="(prefers-color-scheme: dark)" data-timeline-dark {
-                    (PreEscaped(svg::STYLE_DARK)) (PreEscaped(picture::svg::STYLE_DARK))
+                    (Html::from_already_escaped([svg::STYLE_DARK, picture::svg::STYLE_DARK].concat()))
                 }
             }
             body.timeline-page {
                 (body)
-                script nonce=(nonce) { (PreEscaped(SCRIPT)) }
+                script nonce=(nonce) { (Html::from_already_escaped_const(SCRIPT)) }
             }
         }
     };
@@ -67,12 +67,12 @@ fn document(title: &str, body: &Markup) -> String {
 }
 
 /// The drawing with its controls, for a page that includes the styles and the script. `id` is unique in the page.
-pub fn figure(timeline: &Timeline, id: &str) -> Markup {
+pub fn figure(timeline: &Timeline, id: &str) -> Html {
     labelled_figure(timeline, id, &Labels::default())
 }
 
 /// The same with the contents of the messages.
-pub(super) fn labelled_figure(timeline: &Timeline, id: &str, labels: &Labels) -> Markup {
+pub(super) fn labelled_figure(timeline: &Timeline, id: &str, labels: &Labels) -> Html {
     let mut drawn = timeline.clone();
     if drawn.messages.len() > svg::MESSAGES_MAX {
         drawn.keep_relevant();
@@ -138,7 +138,7 @@ pub(super) fn labelled_figure(timeline: &Timeline, id: &str, labels: &Labels) ->
     }
 }
 
-fn heading(timeline: &Timeline) -> Markup {
+fn heading(timeline: &Timeline) -> Html {
     let Timeline { name, scenario, system, bugs, .. } = timeline;
     html! {
         @match &timeline.shown_finding() {
@@ -159,7 +159,7 @@ fn heading(timeline: &Timeline) -> Markup {
     }
 }
 
-fn help() -> Markup {
+fn help() -> Html {
     html! {
         p {
             "In the drawing to scale: click a lane to see only its messages, drag to move, "
@@ -171,7 +171,7 @@ fn help() -> Markup {
 }
 
 /// The events as a table.
-fn events(timeline: &Timeline) -> Markup {
+fn events(timeline: &Timeline) -> Html {
     let mut events: Vec<(Time, u64, String, &str)> = Vec::new();
     for lane in &timeline.lanes {
         let who = timeline.wording().machine(lane.replica);

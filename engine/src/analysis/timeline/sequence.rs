@@ -3,12 +3,12 @@
 
 use std::fmt::Write;
 
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 use sim::Time;
 
 use super::layout::{self, N, WIDTH, text_width};
 use super::model::Timeline;
-use super::svg::{STYLE, STYLE_DARK};
+use super::svg::{STYLE, STYLE_DARK, css};
 use crate::analysis::picture::shortened;
 use crate::analysis::story::{Kind, Story, StoryEntry};
 use crate::base::format;
@@ -98,7 +98,7 @@ impl<'a> Sequence<'a> {
     }
 
     /// The diagram. If it is for a file, it has a heading and its styles.
-    pub(super) fn drawing(&self, is_for_file: bool) -> Markup {
+    pub(super) fn drawing(&self, is_for_file: bool) -> Html {
         let heading = if is_for_file { layout::heading(self.timeline) } else { Vec::new() };
         let line = |number: usize| layout::HEADING_TOP + number as f64 * layout::HEADING_LINE;
         let top = line(heading.len()) + 8.0;
@@ -109,8 +109,7 @@ impl<'a> Sequence<'a> {
             {
                 @if is_for_file {
                     style {
-                        (PreEscaped(STYLE)) (PreEscaped(include_str!("assets/sequence.css")))
-                        "@media (prefers-color-scheme: dark) {" (PreEscaped(STYLE_DARK)) "}"
+                        (css(&[STYLE, include_str!("assets/sequence.css")].concat(), STYLE_DARK))
                     }
                 }
                 rect.ground width="100%" height="100%" {}
@@ -141,7 +140,7 @@ impl<'a> Sequence<'a> {
     }
 
     /// Draws a row above the line y = 0.
-    fn draw(&self, row: &SequenceRow<'_>) -> Markup {
+    fn draw(&self, row: &SequenceRow<'_>) -> Html {
         let words = shortened(&row.words(), LETTERS_MAX);
         let width = text_width(&words, 12.0) + 12.0;
         let fitted = |middle: f64| middle.min(WIDTH - 8.0 - width / 2.0).max(LEFT + width / 2.0);

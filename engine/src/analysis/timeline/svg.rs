@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 use sim::{MessageKind, Time};
 
 use crate::analysis::picture::shortened;
@@ -59,7 +59,7 @@ pub(super) fn below(history: &Drawing, timeline: &Timeline) -> String {
 }
 
 /// A drawing for a file, and its height.
-fn standalone(timeline: &Timeline, form: Form) -> (Markup, f64) {
+fn standalone(timeline: &Timeline, form: Form) -> (Html, f64) {
     let mut timeline = timeline.clone();
     timeline.keep_distinct();
     timeline.bound(MESSAGES_MAX, MARKS_MAX);
@@ -67,19 +67,24 @@ fn standalone(timeline: &Timeline, form: Form) -> (Markup, f64) {
     (drawing(&timeline, "t", &layout, &Labels::default()), layout.height)
 }
 
+/// vopr's own style sheets, of which `dark` applies where the reader prefers dark colours.
+pub(crate) fn css(light: &str, dark: &str) -> Html {
+    Html::from_already_escaped(format!("{light}@media (prefers-color-scheme: dark) {{{dark}}}"))
+}
+
 /// The drawing alone, for a page that includes [`STYLE`] and [`STYLE_DARK`]. `id` is unique in the page.
-pub fn embedded(timeline: &Timeline, id: &str) -> Markup {
+pub fn embedded(timeline: &Timeline, id: &str) -> Html {
     labelled(timeline, id, &Labels::default())
 }
 
 /// The same with the contents of the messages.
-pub(super) fn labelled(timeline: &Timeline, id: &str, labels: &Labels) -> Markup {
+pub(super) fn labelled(timeline: &Timeline, id: &str, labels: &Labels) -> Html {
     let mut timeline = timeline.clone();
     timeline.bound(MESSAGES_MAX, MARKS_MAX);
     drawing(&timeline, id, &Layout::new(&timeline, Form::InPage), labels)
 }
 
-fn drawing(timeline: &Timeline, id: &str, layout: &Layout, labels: &Labels) -> Markup {
+fn drawing(timeline: &Timeline, id: &str, layout: &Layout, labels: &Labels) -> Html {
     let Layout { top, lanes_top, height, .. } = *layout;
     let alone = !layout.answers;
     let label = timeline.shown_finding().map_or("a run without a violation".to_string(), |finding| {
@@ -94,7 +99,7 @@ fn drawing(timeline: &Timeline, id: &str, layout: &Layout, labels: &Labels) -> M
             data-from=(timeline.from) data-to=(timeline.to)
         {
             @if alone {
-                style { (PreEscaped(STYLE)) "@media (prefers-color-scheme: dark) {" (PreEscaped(STYLE_DARK)) "}" }
+                style { (css(STYLE, STYLE_DARK)) }
                 rect.ground width="100%" height="100%" {}
                 (heading(layout))
             }
@@ -138,7 +143,7 @@ fn drawing(timeline: &Timeline, id: &str, layout: &Layout, labels: &Labels) -> M
     }
 }
 
-fn heading(layout: &Layout) -> Markup {
+fn heading(layout: &Layout) -> Html {
     html! {
         @for (index, (class, line)) in layout.heading.iter().enumerate() {
             text.(class) x="10" y=(N(layout::HEADING_TOP + index as f64 * layout::HEADING_LINE)) { (line) }
@@ -147,7 +152,7 @@ fn heading(layout: &Layout) -> Markup {
 }
 
 /// The legend: each colour or sign that occurs, drawn around the middle of a box 12 wide, and its meaning.
-fn key_entries(timeline: &Timeline) -> Vec<(Markup, String)> {
+fn key_entries(timeline: &Timeline) -> Vec<(Html, String)> {
     let marks = || timeline.lanes.iter().flat_map(|lane| &lane.marks);
     let mut entries = Vec::new();
     for span in timeline.states() {
@@ -189,7 +194,7 @@ fn key_entries(timeline: &Timeline) -> Vec<(Markup, String)> {
 }
 
 /// The legend of a drawing, as a list for a page.
-pub fn key(timeline: &Timeline) -> Markup {
+pub fn key(timeline: &Timeline) -> Html {
     html! {
         ul.timeline-key {
             @for (look, words) in key_entries(timeline) {
@@ -199,7 +204,7 @@ pub fn key(timeline: &Timeline) -> Markup {
     }
 }
 
-fn legend(timeline: &Timeline, top: f64) -> Markup {
+fn legend(timeline: &Timeline, top: f64) -> Html {
     let (mut x, mut y) = (10.0, top);
     html! {
         g.legend {
@@ -213,7 +218,7 @@ fn legend(timeline: &Timeline, top: f64) -> Markup {
     }
 }
 
-fn axis(layout: &Layout) -> Markup {
+fn axis(layout: &Layout) -> Html {
     let (top, bottom) = (layout.lanes_top - 4.0, layout.lanes_bottom);
     html! {
         @for shortened in layout.scale.breaks() {
@@ -235,7 +240,7 @@ fn axis(layout: &Layout) -> Markup {
     }
 }
 
-fn fault(row: &layout::FaultRow, layout: &Layout) -> Markup {
+fn fault(row: &layout::FaultRow, layout: &Layout) -> Html {
     let layout::FaultRow { fault, start, end, label, y, .. } = row;
     let Fault { number, words, until, skipped, .. } = fault;
     let at = fault.at.map_or_default(milliseconds);
@@ -261,7 +266,7 @@ fn fault(row: &layout::FaultRow, layout: &Layout) -> Markup {
     }
 }
 
-fn heal(at: Time, layout: &Layout) -> Markup {
+fn heal(at: Time, layout: &Layout) -> Html {
     let x = layout.scale.place(at);
     html! {
         g.heal data-a=[layout.data(x)] data-y=[layout.data(0.0)] transform={ "translate(" (N(x)) " 0)" } data-t=[layout.time(at)] {
@@ -271,7 +276,7 @@ fn heal(at: Time, layout: &Layout) -> Markup {
     }
 }
 
-fn asked(request: &Request, layout: &Layout) -> Markup {
+fn asked(request: &Request, layout: &Layout) -> Html {
     let (start, end) = (request.asked, request.answered.unwrap_or(layout.to));
     let row = f64::from(request.client % layout.clients.max(1));
     let y = layout.clients_top + 3.0 + row * CLIENT;
@@ -293,7 +298,7 @@ fn asked(request: &Request, layout: &Layout) -> Markup {
     }
 }
 
-fn span(span: &Span, lane: usize, layout: &Layout) -> Markup {
+fn span(span: &Span, lane: usize, layout: &Layout) -> Html {
     let (start, end) = (layout.scale.place(span.from), layout.scale.place(span.to));
     let y = layout.bar(lane);
     html! {
@@ -305,7 +310,7 @@ fn span(span: &Span, lane: usize, layout: &Layout) -> Markup {
 }
 
 /// The text in a span. It is drawn after the messages, so that it is readable.
-fn span_label(span: &Span, lane: usize, layout: &Layout) -> Markup {
+fn span_label(span: &Span, lane: usize, layout: &Layout) -> Html {
     let (start, end) = (layout.scale.place(span.from), layout.scale.place(span.to));
     let y = layout.bar(lane) + 17.0;
     let long = layout.wording.text(&span.words());
@@ -340,7 +345,7 @@ fn worth_drawing<'a>(timeline: &'a Timeline, layout: &Layout) -> Vec<&'a Message
     timeline.messages.iter().filter(fresh).collect()
 }
 
-fn arrow(message: &Message, timeline: &Timeline, id: &str, layout: &Layout, labels: &Labels) -> Markup {
+fn arrow(message: &Message, timeline: &Timeline, id: &str, layout: &Layout, labels: &Labels) -> Html {
     let (Some(from), Some(to)) = (layout.index(message.from), layout.index(message.to)) else { return html! {} };
     let down = to > from;
     let edge = |lane: usize, lower: bool| layout.bar(lane) + if lower { BAR } else { 0.0 };
@@ -401,7 +406,7 @@ fn sign(kind: MarkKind) -> Option<(&'static str, &'static str)> {
     }
 }
 
-fn mark(mark: &Mark, lane: usize, layout: &Layout) -> Markup {
+fn mark(mark: &Mark, lane: usize, layout: &Layout) -> Html {
     let Some((path, _)) = sign(mark.kind) else { return html! {} };
     let x = layout.scale.place(mark.at);
     let y = layout.bar(lane) + if mark.kind == MarkKind::Crash { BAR / 2.0 } else { BAR };
@@ -413,7 +418,7 @@ fn mark(mark: &Mark, lane: usize, layout: &Layout) -> Markup {
     }
 }
 
-fn commits(lane: &Lane, index: usize, layout: &Layout) -> Markup {
+fn commits(lane: &Lane, index: usize, layout: &Layout) -> Html {
     let y = layout.bar(index) + BAR + 6.0;
     let mut free = 0.0;
     let mut fits = |x: f64, width: f64| {
@@ -439,7 +444,7 @@ fn commits(lane: &Lane, index: usize, layout: &Layout) -> Markup {
     }
 }
 
-fn finding(finding: &Finding, timeline: &Timeline, layout: &Layout) -> Markup {
+fn finding(finding: &Finding, timeline: &Timeline, layout: &Layout) -> Html {
     let x = layout.scale.place(finding.at);
     let (top, bottom) = (layout.flag_top, layout.lanes_bottom);
     let words = format!("{} at {} ms", finding.invariant, milliseconds(finding.at));

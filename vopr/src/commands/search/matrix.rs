@@ -314,7 +314,7 @@ impl Report<'_> {
                 head {
                     meta charset="utf-8";
                     title { (title) }
-                    style { (maud::PreEscaped(STYLE)) }
+                    style { (maud::Html::from_already_escaped_const(STYLE)) }
                 }
                 body {
                     h1 { (title) }
@@ -349,7 +349,7 @@ impl Report<'_> {
     }
 }
 
-fn cell_html(cell: Option<&Cell>) -> maud::Markup {
+fn cell_html(cell: Option<&Cell>) -> maud::Html {
     let Some(cell) = cell else { return html! { td {} } };
     let class = match (cell.wrong(), cell.bug, &cell.caught) {
         (true, ..) => "wrong",

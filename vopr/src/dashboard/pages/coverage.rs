@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use sim::observers::coverage::REGIONS;
 
 use crate::dashboard::parts::{charts, frame, pairs, summary, verdicts};
@@ -23,7 +23,7 @@ const WARM_UP_MILLISECONDS: u64 = 10_000;
 const FAULTS_NAMED: usize = 15;
 
 /// The page; `query` may choose two campaigns to compare, by their places in the log.
-pub fn page(data: &Directory, directory: &Path, query: &str) -> Markup {
+pub fn page(data: &Directory, directory: &Path, query: &str) -> Html {
     let campaigns = data.campaigns.iter().rev().filter(|past| !past.progress.is_empty());
     let ledgers = Ledger::all(directory, data);
     html! {
@@ -90,7 +90,7 @@ fn advice(series: &[(u64, Progress)], untried: Option<usize>, has_servers: bool)
     if new > last.reached.states / 100 { format!("Yes. {gain}") } else { format!("Probably not. {gain} {INSTEAD}") }
 }
 
-fn untested(data: &Directory, ledgers: &[(String, Ledger)]) -> Markup {
+fn untested(data: &Directory, ledgers: &[(String, Ledger)]) -> Html {
     let mut gaps = Vec::new();
     for (target, ledger) in ledgers {
         let faults = pairs::by_fault(ledger).into_iter().filter(|(_, extent)| extent.tried == 0);
@@ -131,7 +131,7 @@ fn untested(data: &Directory, ledgers: &[(String, Ledger)]) -> Markup {
 }
 
 /// A form that chooses two campaigns, and what they did with the same number of runs.
-fn comparison(data: &Data, query: &str) -> Markup {
+fn comparison(data: &Data, query: &str) -> Html {
     let all: Vec<_> = data.campaigns.iter().enumerate().filter(|(_, past)| !past.progress.is_empty()).collect();
     let [.., last_but_one, last] = &all[..] else { return html! {} };
     let chosen = |name: &str| {
@@ -181,13 +181,13 @@ fn comparison(data: &Data, query: &str) -> Markup {
     }
 }
 
-fn campaign(past: &Past) -> Markup {
+fn campaign(past: &Past) -> Html {
     let mut targets: Vec<_> = past.progress.values().filter(|series| !series.is_empty()).collect();
     targets.sort_by_key(|series| std::cmp::Reverse(series.last().map(|(_, latest)| latest.reached.states)));
     html! { div.charts { @for series in targets { (target(series)) } } }
 }
 
-fn target(series: &[(u64, Progress)]) -> Markup {
+fn target(series: &[(u64, Progress)]) -> Html {
     let Some((_, latest)) = series.last() else { return html! {} };
     let reached = &latest.reached;
     let estimate = reached.estimated();

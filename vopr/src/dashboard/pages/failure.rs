@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 use scenarios::log_lines::error_in;
 
 use crate::dashboard::parts::{frame, known, summary};
@@ -23,7 +23,7 @@ pub fn anchor(invariant: &str) -> String {
     invariant.chars().filter(|symbol| symbol.is_ascii_alphanumeric() || *symbol == '_').take(64).collect()
 }
 
-pub fn list(data: &Directory, directory: &Path) -> Markup {
+pub fn list(data: &Directory, directory: &Path) -> Html {
     let causes = data.causes();
     html! {
         h1 { "Failures" }
@@ -42,7 +42,7 @@ pub fn list(data: &Directory, directory: &Path) -> Markup {
 }
 
 /// Why the directory has no failure.
-fn no_failure(data: &Directory) -> Markup {
+fn no_failure(data: &Directory) -> Html {
     let rows = data.totals().rows;
     html! {
         p {
@@ -54,7 +54,7 @@ fn no_failure(data: &Directory) -> Markup {
     }
 }
 
-fn of_cause(cause: &OfCause, data: &Directory) -> Markup {
+fn of_cause(cause: &OfCause, data: &Directory) -> Html {
     let mut failures: Vec<_> = cause.failures.iter().map(|number| &data.failures[*number]).collect();
     failures.sort_by_key(|failure| failure.smallest().case.actions.len());
     html! {
@@ -80,12 +80,12 @@ fn shape(cause: &OfCause, data: &Directory) -> String {
 }
 
 /// A table of failures with one row each.
-pub fn table(failures: &[&ListedFailure]) -> Markup {
+pub fn table(failures: &[&ListedFailure]) -> Html {
     let rows = html! { @for failure in failures { (row(failure)) } };
     frame::table("Failures", &["failure", "what broke", "scenario", "planted bugs", "#actions", "file"], &rows)
 }
 
-fn row(failure: &ListedFailure) -> Markup {
+fn row(failure: &ListedFailure) -> Html {
     let kmb = &failure.kmb;
     html! {
         tr {
@@ -110,18 +110,18 @@ fn rule(kmb: &Failure) -> String {
     })
 }
 
-fn link(failure: &ListedFailure) -> Markup {
+fn link(failure: &ListedFailure) -> Html {
     let name = failure.kmb.name();
     html! { a.name href={ "/failures/" (name) } { (name) } }
 }
 
 /// The number of actions after and before minimization.
-fn actions(failure: &ListedFailure) -> Markup {
+fn actions(failure: &ListedFailure) -> Html {
     let (before, after) = (failure.kmb.case.actions.len(), failure.smallest().case.actions.len());
     html! { (after) @if before != after { span.muted { " of " (before) } } }
 }
 
-fn unreadable(data: &Directory) -> Markup {
+fn unreadable(data: &Directory) -> Html {
     if data.unreadable.is_empty() {
         return html! {};
     }
@@ -140,7 +140,7 @@ fn unreadable(data: &Directory) -> Markup {
 const CAUSES_SHOWN: usize = 10;
 
 /// One row for each cause with its smallest failure. Causes with the most failures come first.
-pub fn causes(data: &Directory) -> Markup {
+pub fn causes(data: &Directory) -> Html {
     let causes = data.causes();
     let rows = html! {
         @for cause in causes.iter().take(CAUSES_SHOWN) {
@@ -171,7 +171,7 @@ pub fn causes(data: &Directory) -> Markup {
 }
 
 /// The page of a failure.
-pub fn page(data: &Directory, number: usize, directory: &Path, replay: &Result<Replay, String>) -> Markup {
+pub fn page(data: &Directory, number: usize, directory: &Path, replay: &Result<Replay, String>) -> Html {
     let failure = &data.failures[number];
     let kmb = failure.smallest();
     let wording = engine::systems::wording(&kmb.case.system);
@@ -207,7 +207,7 @@ pub fn page(data: &Directory, number: usize, directory: &Path, replay: &Result<R
 }
 
 /// The page that stands for that of a failure during a long replay. `percent` of its simulated time have passed.
-pub fn waiting(failure: &ListedFailure, percent: Option<u64>) -> Markup {
+pub fn waiting(failure: &ListedFailure, percent: Option<u64>) -> Html {
     html! {
         p.crumbs { a href="/failures" { "Failures" } " / " (format::printable(&failure.file)) }
         h1 { "Replaying" }
@@ -216,7 +216,7 @@ pub fn waiting(failure: &ListedFailure, percent: Option<u64>) -> Markup {
         p role="status" {
             @match percent {
                 None => "The servers are starting.",
-                Some(100..) => "The run is being explained.",
+                Some(100..) => "The run is being explained. If it has not failed, similar runs are tried first.",
                 Some(percent) => { (percent) " % of the run's simulated time have passed." }
             }
             " This page updates itself."
@@ -225,7 +225,7 @@ pub fn waiting(failure: &ListedFailure, percent: Option<u64>) -> Markup {
 }
 
 /// The lines of all machines, in the order of time.
-fn logs(replay: &Replay) -> Markup {
+fn logs(replay: &Replay) -> Html {
     let rows = html! {
         @for line in &replay.logs {
             tr {
@@ -244,7 +244,7 @@ fn logs(replay: &Replay) -> Markup {
     }
 }
 
-fn replayed(replay: &Result<Replay, String>, has_servers: bool) -> Markup {
+fn replayed(replay: &Result<Replay, String>, has_servers: bool) -> Html {
     let replay = match replay {
         Ok(replay) => replay,
         Err(why) => return html! { p.note.doubtful { "It could not be run again here: " (format::printable(why)) } },
@@ -259,7 +259,7 @@ fn replayed(replay: &Result<Replay, String>, has_servers: bool) -> Markup {
         details.part open[!has_servers || replay.explanation.is_none()] {
             summary { h2 { "Timeline" } }
             // The replay process, which is vopr itself, has drawn this and escaped the text from the file.
-            div.card.drawn { (PreEscaped(&replay.timeline)) }
+            div.card.drawn { (Html::from_already_escaped(replay.timeline.clone())) }
         }
         @if !replay.logs.is_empty() { (logs(replay)) }
         @if !replay.around.is_empty() {
@@ -271,7 +271,7 @@ fn replayed(replay: &Result<Replay, String>, has_servers: bool) -> Markup {
     }
 }
 
-fn explained(explanation: &Explanation, clock: Clock) -> Markup {
+fn explained(explanation: &Explanation, clock: Clock) -> Html {
     html! {
         h2 { "What happened" }
         ol.plan.steps {
@@ -286,7 +286,7 @@ fn explained(explanation: &Explanation, clock: Clock) -> Markup {
     }
 }
 
-fn plan(failure: &ListedFailure, clock: Clock, replay: &Result<Replay, String>) -> Markup {
+fn plan(failure: &ListedFailure, clock: Clock, replay: &Result<Replay, String>) -> Html {
     let list = |actions: &[String]| html! { ol.plan { @for action in actions { li { (frame::sentence(action)) } } } };
     let smallest = match replay {
         Ok(replay) => replay.plan.clone(),
@@ -304,7 +304,7 @@ fn plan(failure: &ListedFailure, clock: Clock, replay: &Result<Replay, String>) 
     }
 }
 
-fn commands(failure: &ListedFailure, directory: &Path) -> Markup {
+fn commands(failure: &ListedFailure, directory: &Path) -> Html {
     let path = |file: &str| format::path_argument(&directory.join(file));
     let smallest = path(failure.smallest_file());
     html! {
@@ -323,7 +323,7 @@ fn commands(failure: &ListedFailure, directory: &Path) -> Markup {
     }
 }
 
-fn case(failure: &ListedFailure, clock: Clock) -> Markup {
+fn case(failure: &ListedFailure, clock: Clock) -> Html {
     let kmb = failure.smallest();
     let case = &kmb.case;
     let cluster = &case.config.cluster;
@@ -356,7 +356,7 @@ fn case(failure: &ListedFailure, clock: Clock) -> Markup {
     }
 }
 
-fn others(data: &Directory, number: usize) -> Markup {
+fn others(data: &Directory, number: usize) -> Html {
     let causes = data.causes();
     let Some(cause) = causes.iter().find(|cause| cause.failures.contains(&number)) else { return html! {} };
     let others: Vec<_> =

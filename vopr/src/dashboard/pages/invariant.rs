@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use scenarios::Scenario;
 use sim::Bug;
 use sim::invariants::NAMES;
@@ -17,7 +17,7 @@ use engine::base::terminal::grouped;
 use engine::campaigns::data_dir::{Data, Directory};
 use engine::systems::SystemEntry;
 
-pub fn page(data: &Directory) -> Markup {
+pub fn page(data: &Directory) -> Html {
     // The tables of planted bugs would be empty.
     let Some(system) = subject::system(data).filter(|system| !system.is_described()) else {
         return html! { h1 { "Invariants" } p.lead { "What has to hold in every run." } (verdicts::section(data)) };
@@ -41,7 +41,7 @@ pub fn page(data: &Directory) -> Markup {
     }
 }
 
-fn row(system: &SystemEntry, name: &str, checks: u64, data: &Data) -> Markup {
+fn row(system: &SystemEntry, name: &str, checks: u64, data: &Data) -> Html {
     let failures: Vec<_> = data.failures_of(name).collect();
     let proves = |bug: &&Bug| bug.caught_by.iter().any(|by| stored_name(by) == name);
     html! {
@@ -60,7 +60,7 @@ fn row(system: &SystemEntry, name: &str, checks: u64, data: &Data) -> Markup {
 /// The number of failures by invariant and scenario.
 type Broken<'a> = BTreeMap<(&'a str, &'a str), u64>;
 
-fn matrix(system: &'static SystemEntry, all: &[Scenario], data: &Data) -> Markup {
+fn matrix(system: &'static SystemEntry, all: &[Scenario], data: &Data) -> Html {
     let mut broken = Broken::new();
     for kmb in data.own_failures().map(|failure| &failure.kmb) {
         let invariant = kmb.expected.iter().map(|expected| expected.invariant.as_str());
@@ -84,7 +84,7 @@ fn matrix(system: &'static SystemEntry, all: &[Scenario], data: &Data) -> Markup
     }
 }
 
-fn cell(system: &'static SystemEntry, invariant: &str, scenario: &Scenario, broken: &Broken) -> Markup {
+fn cell(system: &'static SystemEntry, invariant: &str, scenario: &Scenario, broken: &Broken) -> Html {
     let there = scenario.invariants.contains(&invariant);
     let caught = |bug: &&Bug| bug.caught_by.iter().any(|by| stored_name(by) == invariant);
     let bugs: Vec<_> =

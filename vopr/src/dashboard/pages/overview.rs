@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::time::Duration;
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use scenarios::{TARGETS, swarm};
 
 use crate::dashboard::pages::failure;
@@ -21,7 +21,7 @@ use engine::campaigns::data_dir::{Directory, Past, Sums, date};
 const CAMPAIGNS_SHOWN: usize = 12;
 
 /// The page. `campaigns`: what starts campaigns from here, if anything does.
-pub fn page(data: &Directory, directory: &Path, campaigns: Option<&Campaigns>) -> Markup {
+pub fn page(data: &Directory, directory: &Path, campaigns: Option<&Campaigns>) -> Html {
     html! {
         h1 { "Overview" }
         p.lead {
@@ -54,7 +54,7 @@ pub fn page(data: &Directory, directory: &Path, campaigns: Option<&Campaigns>) -
     }
 }
 
-fn results(data: &Directory, now: u64) -> Markup {
+fn results(data: &Directory, now: u64) -> Html {
     let Sums { runs, elapsed, .. } = Sums::of(data.latest());
     let checks = data.checks().values().fold(0_u64, |sum, checks| sum.saturating_add(*checks));
     let signatures = format!("of {}", count(data.causes().len(), "signature", "signatures"));
@@ -106,7 +106,7 @@ fn state(data: &Directory, past: &Past, now: u64) -> (&'static str, &'static str
     }
 }
 
-fn campaign(data: &Directory, past: &Past, now: u64) -> Markup {
+fn campaign(data: &Directory, past: &Past, now: u64) -> Html {
     let (state, class, when) = state(data, past, now);
     let started = &past.started;
     let mut targets: Vec<_> = past.progress.values().filter(|series| !series.is_empty()).collect();
@@ -141,7 +141,7 @@ fn campaign(data: &Directory, past: &Past, now: u64) -> Markup {
 }
 
 /// The states of a target over time, as a chart with axes.
-fn growth(series: &[(u64, Progress)]) -> Markup {
+fn growth(series: &[(u64, Progress)]) -> Html {
     let points: Vec<_> = series.iter().map(|(_, it)| (it.milliseconds, it.reached.states)).collect();
     let target = series.last().map_or("", |(_, latest)| &latest.target);
     html! {
@@ -152,7 +152,7 @@ fn growth(series: &[(u64, Progress)]) -> Markup {
     }
 }
 
-fn target(series: &[(u64, Progress)]) -> Markup {
+fn target(series: &[(u64, Progress)]) -> Html {
     let Some((_, latest)) = series.last() else { return html! {} };
     let time = Duration::from_millis(latest.milliseconds);
     let points: Vec<_> = series.iter().map(|(_, it)| (it.milliseconds, it.reached.states)).collect();

@@ -1,6 +1,6 @@
 //! The scenario pages: the list, and a page for each scenario.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use scenarios::{FuzzTarget, Scenario, TARGETS};
 
 use crate::dashboard::pages::failure;
@@ -31,7 +31,7 @@ const PHASES: [&str; 11] = [
 const HEADERS: [&str; 8] =
     ["scenario", "what it is for", "#runs", "#passed", "#failed", "#known bug", "#inconclusive", "#failures saved"];
 
-pub fn list(data: &Data) -> Markup {
+pub fn list(data: &Data) -> Html {
     let totals = data.totals();
     let mut groups: Vec<(&str, Vec<Scenario>)> = match subject::system(data) {
         Some(system) if system.is_described() => vec![("For this cluster", scenarios_of_servers(system))],
@@ -44,7 +44,7 @@ pub fn list(data: &Data) -> Markup {
     groups.retain(|(_, scenarios)| !scenarios.is_empty());
     let is_listed = |name: &str| groups.iter().flat_map(|(_, scenarios)| scenarios).any(|it| it.name == name);
     let others: Vec<_> = totals.scenarios.keys().filter(|name| !is_listed(name)).collect();
-    let section = |name: &str, rows: Markup| {
+    let section = |name: &str, rows: Html| {
         html! { section data-filtered data-key=(name) { h2 { (name) } (frame::table(name, &HEADERS, &rows)) } }
     };
     html! {
@@ -80,7 +80,7 @@ fn failures_in<'a>(data: &'a Data, scenario: &str) -> Vec<&'a ListedFailure> {
     data.own_failures().filter(|failure| failure.kmb.case.scenario == scenario).collect()
 }
 
-fn row(name: &str, data: &Data, totals: &Totals) -> Markup {
+fn row(name: &str, data: &Data, totals: &Totals) -> Html {
     let failures = failures_in(data, name).len();
     let description = Scenario::find(name).map_or("", |scenario| scenario.description);
     html! {
@@ -99,7 +99,7 @@ fn row(name: &str, data: &Data, totals: &Totals) -> Markup {
     }
 }
 
-pub fn page(scenario: &Scenario, data: &Data) -> Markup {
+pub fn page(scenario: &Scenario, data: &Data) -> Html {
     let (name, system, totals) = (scenario.name, subject::system(data), data.totals());
     let (wording, options) = (wording(data.system.as_deref().unwrap_or_default()), subject::options(data));
     let library = system.filter(|system| !system.is_described());
@@ -151,7 +151,7 @@ pub fn page(scenario: &Scenario, data: &Data) -> Markup {
 }
 
 /// Those of the scenario's invariants that judge the system. Servers have the same ones in all scenarios.
-fn invariants(system: &SystemEntry, scenario: &Scenario) -> Markup {
+fn invariants(system: &SystemEntry, scenario: &Scenario) -> Html {
     let own = system.judged_by().filter(|name| system.is_described() || scenario.invariants.contains(name));
     html! {
         @for (index, name) in own.enumerate() {
@@ -161,7 +161,7 @@ fn invariants(system: &SystemEntry, scenario: &Scenario) -> Markup {
     }
 }
 
-fn planted(system: &'static SystemEntry, scenario: &str) -> Markup {
+fn planted(system: &'static SystemEntry, scenario: &str) -> Html {
     let bugs = subject::planted_in(system, scenario);
     let rows = html! {
         @for bug in &bugs {

@@ -3,7 +3,7 @@
 use std::fmt::Write;
 use std::time::Duration;
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use engine::base::terminal::{grouped, span};
 
@@ -28,7 +28,7 @@ fn thinned(series: &Series) -> Vec<(u64, usize)> {
 }
 
 /// A curve without axes, as high as a line of text.
-pub fn sparkline(series: &Series) -> Markup {
+pub fn sparkline(series: &Series) -> Html {
     let points = thinned(series);
     let (last, highest) = (points.last().map_or(1, |point| point.0).max(1), highest(&points));
     let place = |point: &(u64, usize)| {
@@ -46,7 +46,7 @@ fn highest(points: &[(u64, usize)]) -> usize {
 }
 
 /// A curve with axes, and a line for an estimate of its limit.
-pub fn curve(label: &str, series: &Series, estimate: usize) -> Markup {
+pub fn curve(label: &str, series: &Series, estimate: usize) -> Html {
     let mut points = thinned(series);
     // The curve starts at zero.
     if points.first().is_some_and(|first| *first != (0, 0)) {
@@ -89,7 +89,7 @@ pub fn curve(label: &str, series: &Series, estimate: usize) -> Markup {
 }
 
 /// A bar that shows a proportion.
-pub fn bar(part: usize, whole: usize) -> Markup {
+pub fn bar(part: usize, whole: usize) -> Html {
     let percent = 100.0 * part as f64 / whole.max(1) as f64;
     html! {
         svg.bar viewBox="0 0 100 8" preserveAspectRatio="none" aria-hidden="true" {

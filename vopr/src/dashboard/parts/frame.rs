@@ -1,6 +1,6 @@
 //! The common parts of all pages: the frame, and the elements from which pages are composed.
 
-use maud::{DOCTYPE, Markup, html};
+use maud::{DOCTYPE, Html, html};
 
 use engine::base::format;
 use engine::base::terminal::grouped;
@@ -31,7 +31,7 @@ const ICON: &str = "data:image/svg+xml,%3Csvg xmlns='http://www.w3.org/2000/svg'
                     fill='%23c4281c'/%3E%3C/svg%3E";
 
 /// A whole page.
-pub fn page(section: Section, title: &str, content: &Markup) -> Markup {
+pub fn page(section: Section, title: &str, content: &Html) -> Html {
     html! {
         (DOCTYPE)
         html lang="en" {
@@ -65,7 +65,7 @@ pub fn page(section: Section, title: &str, content: &Markup) -> Markup {
 }
 
 /// A sentence for a terminal, with what it has between backticks as code. A backtick without a partner stays.
-pub fn sentence(text: &str) -> Markup {
+pub fn sentence(text: &str) -> Html {
     let text = format::printable(text);
     let last = text.matches('`').count();
     html! {
@@ -76,17 +76,17 @@ pub fn sentence(text: &str) -> Markup {
 }
 
 /// A large number with its label.
-pub fn tile(number: &str, of: &str, more: &str) -> Markup {
+pub fn tile(number: &str, of: &str, more: &str) -> Html {
     html! { div.tile { strong { (number) } span { (of) } @if !more.is_empty() { small { (more) } } } }
 }
 
 /// The same for a number of things, with the label for one and for several.
-pub fn counted(number: u64, [one, several]: [&str; 2], more: &str) -> Markup {
+pub fn counted(number: u64, [one, several]: [&str; 2], more: &str) -> Html {
     tile(&grouped(number), if number == 1 { one } else { several }, more)
 }
 
 /// A table that scrolls horizontally if it is too wide.
-pub fn table(label: &str, headers: &[&str], rows: &Markup) -> Markup {
+pub fn table(label: &str, headers: &[&str], rows: &Html) -> Html {
     html! {
         div.scroll tabindex="0" role="region" aria-label=(label) {
             table {
@@ -102,23 +102,23 @@ pub fn table(label: &str, headers: &[&str], rows: &Markup) -> Markup {
 }
 
 /// A cell with a number.
-pub fn number(number: u64) -> Markup {
+pub fn number(number: u64) -> Html {
     html! { td.number { (grouped(number)) } }
 }
 
 /// A command to copy. Paths in it are quoted by [`format::path_argument`].
-pub fn command(arguments: &[&str]) -> Markup {
+pub fn command(arguments: &[&str]) -> Html {
     let system = engine::base::text::system_file_option().unwrap_or_default();
     command_with(arguments, &system)
 }
 
 /// The same with these options for the system.
-pub fn command_with(arguments: &[&str], options: &str) -> Markup {
+pub fn command_with(arguments: &[&str], options: &str) -> Html {
     html! { div.command { code { (format::program()) " " (arguments.join(" ")) (options) } } }
 }
 
 /// A field that filters the rows of the sections with `data-filtered`. The script shows it.
-pub fn filter(label: &str) -> Markup {
+pub fn filter(label: &str) -> Html {
     html! {
         p.filter hidden {
             label { (label) " " input #filter type="search" autocomplete="off" spellcheck="false"; } " " output {}
@@ -127,7 +127,7 @@ pub fn filter(label: &str) -> Markup {
 }
 
 /// A link to a scenario. A scenario from a file has no page.
-pub fn scenario(name: &str) -> Markup {
+pub fn scenario(name: &str) -> Html {
     if let Some(scenario) = scenarios::Scenario::find(name) {
         html! { a.name href={ "/scenarios/" (scenario.name) } { (scenario.name) } }
     } else {
@@ -136,7 +136,7 @@ pub fn scenario(name: &str) -> Markup {
 }
 
 /// A link to the row of an invariant, if it exists.
-pub fn invariant(name: &str) -> Markup {
+pub fn invariant(name: &str) -> Html {
     if let Some(name) = sim::invariants::NAMES.iter().find(|known| **known == name) {
         html! { a.name href={ "/invariants#" (name) } { (name) } }
     } else {
@@ -145,7 +145,7 @@ pub fn invariant(name: &str) -> Markup {
 }
 
 /// A list of names, separated by commas.
-pub fn names<'a>(names: impl IntoIterator<Item = &'a str>) -> Markup {
+pub fn names<'a>(names: impl IntoIterator<Item = &'a str>) -> Html {
     html! { @for (index, name) in names.into_iter().enumerate() { @if index > 0 { ", " } span.name { (name) } } }
 }
 

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use crate::dashboard::parts::frame;
 use crate::reports::known::in_terms;
@@ -13,7 +13,7 @@ use engine::stored::known::KnownBug;
 use engine::systems::wording;
 
 /// A sentence that says how many runs did; nothing if none has.
-pub fn sentence(data: &Data) -> Markup {
+pub fn sentence(data: &Data) -> Html {
     let totals = data.totals();
     html! {
         @if totals.rows.known > 0 {
@@ -27,7 +27,7 @@ pub fn sentence(data: &Data) -> Markup {
 }
 
 /// The table with its heading, the most frequent first.
-pub fn section(data: &Data, directory: &Path) -> Markup {
+pub fn section(data: &Data, directory: &Path) -> Html {
     let totals = data.totals();
     let mut met: Vec<_> = totals.known.iter().collect();
     met.sort_by_key(|(_, runs)| std::cmp::Reverse(**runs));

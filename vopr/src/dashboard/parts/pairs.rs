@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use engine::base::format::printable;
 use engine::campaigns::pairs::{Extent, Ledger};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use crate::dashboard::parts::{charts, frame};
 use crate::reports::pairs;
@@ -24,7 +24,7 @@ pub fn by_fault(ledger: &Ledger) -> BTreeMap<&str, Extent> {
 }
 
 /// Both tables of a target.
-pub fn tables(target: &str, ledger: &Ledger) -> Markup {
+pub fn tables(target: &str, ledger: &Ledger) -> Html {
     let faults = html! {
         @for (fault, Extent { tried, all }) in by_fault(ledger).into_iter().take(ROWS_MAX) {
             tr {
@@ -42,7 +42,7 @@ pub fn tables(target: &str, ledger: &Ledger) -> Markup {
     }
 }
 
-fn sites(ledger: &Ledger) -> Markup {
+fn sites(ledger: &Ledger) -> Html {
     let headers: Vec<_> = pairs::headers(ledger).chain(["tried (runs)", "not tried"]).collect();
     let has_lines = pairs::has_lines(ledger);
     let rows = html! {

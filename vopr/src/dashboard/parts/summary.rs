@@ -1,6 +1,6 @@
 //! The summary of the runs, from the counts and the verdicts that `run` and `fuzz` have printed and logged.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use crate::dashboard::parts::frame;
 use crate::reports::gaps;
@@ -12,7 +12,7 @@ use engine::campaigns::data_dir::{Data, Past};
 use engine::campaigns::rows::Rows;
 
 /// The verdict on a search; nothing if its log has none.
-pub fn verdict(past: &Past) -> Markup {
+pub fn verdict(past: &Past) -> Html {
     let Some(check) = past.verdict else { return html! {} };
     let (class, word, why) = match check {
         Check::Violated => ("bad", "violated", ""),
@@ -26,7 +26,7 @@ pub fn verdict(past: &Past) -> Markup {
 }
 
 /// The verdict on the latest search, and why all runs may have shown little.
-pub fn notes(data: &Data) -> Markup {
+pub fn notes(data: &Data) -> Html {
     html! {
         @if let Some(latest) = data.searches().max_by_key(|past| past.last).filter(|past| past.verdict.is_some()) {
             @let command = if latest.is_run { "vopr run" } else { "vopr fuzz" };
@@ -39,7 +39,7 @@ pub fn notes(data: &Data) -> Markup {
 }
 
 /// A tile for each way in which runs ended.
-pub fn tiles(rows: Rows) -> Markup {
+pub fn tiles(rows: Rows) -> Html {
     let others = [
         (rows.known, "ended at a known bug", ""),
         (rows.vacuous, "inconclusive", "did not reach what their scenario tests"),
@@ -55,7 +55,7 @@ pub fn tiles(rows: Rows) -> Markup {
 }
 
 /// What the counts of a page lack.
-pub fn left_out(data: &Data) -> Markup {
+pub fn left_out(data: &Data) -> Html {
     html! {
         @if let Some(damage) = &data.damage {
             p.note.doubtful { code { (campaign_log::NAME) } ": " (damage) "." }

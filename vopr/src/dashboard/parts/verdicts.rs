@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use scenarios::remarks::{CANARY, REMARK};
 use sim::invariants::diagnosis;
 use sim::invariants::process::property;
@@ -34,7 +34,7 @@ struct VerdictRow<'a> {
 }
 
 /// The table with its heading; nothing if no run has been here.
-pub fn section(data: &Directory) -> Markup {
+pub fn section(data: &Directory) -> Html {
     let mut rows = properties(data);
     rows.extend(invariants(data));
     rows.sort_by_key(|row| row.verdict);
@@ -125,7 +125,7 @@ fn invariants(data: &Directory) -> Vec<VerdictRow<'_>> {
 }
 
 impl VerdictRow<'_> {
-    fn line(&self, is_complete: bool) -> Markup {
+    fn line(&self, is_complete: bool) -> Html {
         let (class, verdict) = match self.verdict {
             Verdict::Violated => ("bad", "violated"),
             Verdict::NeverReached => ("doubtful", "never reached"),
