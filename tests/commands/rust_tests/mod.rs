@@ -81,7 +81,7 @@ fn the_failure_of_a_new_project_is_saved_survives_a_rebuild_and_passes_once_fixe
 
     let log = found.lines().find_map(|line| line.strip_prefix("For the whole log: ")?.split_once(' ')).unwrap().1;
     assert!(
-        log.starts_with("repro --verbose vopr-regressions/vopr/no_order_is_lost/") && log.ends_with(".kmb"),
+        log.starts_with("repro --verbose vopr-regressions/vopr/no_order_is_lost/") && !log.contains("--system"),
         "{log}"
     );
     let mut log = vopr(&shop, log);
