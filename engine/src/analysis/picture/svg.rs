@@ -44,6 +44,11 @@ pub(super) const NEAR: Room = Room {
 /// The room for a picture that the reader scrolls.
 pub(super) const WIDE: Room = Room { width: 40_000, calls: 400, lanes: 24, faults: 100, label: 80, ..NEAR };
 
+/// vopr's own style sheets, of which `dark` applies where the reader prefers dark colours.
+pub(crate) fn css(light: &str, dark: &str) -> Html {
+    Html::from_already_escaped(format!("{light}@media (prefers-color-scheme: dark) {{{dark}}}"))
+}
+
 /// A standalone file.
 pub fn file(picture: &Picture) -> String {
     standalone(picture).markup.into_string() + "\n"
@@ -56,7 +61,7 @@ pub fn standalone(picture: &Picture) -> Drawing {
     sheet.add(
         0,
         &html! {
-            style { (crate::analysis::timeline::svg::css(STYLE, STYLE_DARK)) }
+            style { (css(STYLE, STYLE_DARK)) }
             rect.paper width="100%" height="100%" {}
         },
     );

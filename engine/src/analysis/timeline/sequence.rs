@@ -8,8 +8,9 @@ use sim::Time;
 
 use super::layout::{self, N, WIDTH, text_width};
 use super::model::Timeline;
-use super::svg::{STYLE, STYLE_DARK, css};
+use super::svg::{STYLE, STYLE_DARK};
 use crate::analysis::picture::shortened;
+use crate::analysis::picture::svg::css;
 use crate::analysis::story::{Kind, Story, StoryEntry};
 use crate::base::format;
 

@@ -9,7 +9,7 @@ use maud::{Html, html};
 use sim::{MessageKind, Time};
 
 use crate::analysis::picture::shortened;
-use crate::analysis::picture::svg::Drawing;
+use crate::analysis::picture::svg::{Drawing, css};
 use crate::analysis::story::{Label, Labels};
 use crate::analysis::timeline::layout::{BAR, CLIENT, Form, LANE, Layout, N, RIGHT, WIDTH};
 use crate::analysis::timeline::model::{Fault, Finding, Lane, Mark, MarkKind, Message, Request, Span, State, Timeline};
@@ -65,11 +65,6 @@ fn standalone(timeline: &Timeline, form: Form) -> (Html, f64) {
     timeline.bound(MESSAGES_MAX, MARKS_MAX);
     let layout = Layout::new(&timeline, form);
     (drawing(&timeline, "t", &layout, &Labels::default()), layout.height)
-}
-
-/// vopr's own style sheets, of which `dark` applies where the reader prefers dark colours.
-pub(crate) fn css(light: &str, dark: &str) -> Html {
-    Html::from_already_escaped(format!("{light}@media (prefers-color-scheme: dark) {{{dark}}}"))
 }
 
 /// The drawing alone, for a page that includes [`STYLE`] and [`STYLE_DARK`]. `id` is unique in the page.
