@@ -63,6 +63,7 @@ fn a_reload_replays_the_servers_as_they_are_now() {
     let page = dashboard.text(link);
     let told = says(here.path(), &format!("repro --other-seeds 4 {}", failure(here.path())), 0, &["fixed: "]);
     assert!(page.contains("Run again here") && page.contains(told.lines().last().expect("a verdict")), "{page}");
+    assert!(!page.contains("reproduced"), "{page}");
 }
 
 #[test]
