@@ -133,6 +133,12 @@ impl Faults {
         })
     }
 
+    /// Whether the fault of an action is active, and cuts links.
+    pub(crate) fn is_cut(&self, action: u16) -> bool {
+        let links = &mut [ReplicaSet::default(); REPLICAS_MAX];
+        self.active.iter().any(|it| it.action == action && cuts::add(links, &it.what, it.target, self.replicas))
+    }
+
     /// Whether no fault is active.
     pub fn is_empty(&self) -> bool {
         self.active.is_empty()

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::base::ids::ReplicaId;
+use crate::base::ids::{ReplicaId, ReplicaSet};
 use crate::base::time::Time;
 use crate::plan::ActionKind;
 use crate::plan::label::Label;
@@ -50,6 +50,8 @@ pub struct IdleFault {
     pub awaits: Awaited,
     /// Its machine, if it has one.
     pub target: Option<ReplicaId>,
+    /// The machines that it has cut off, and that stay so in the failover phase.
+    pub keeps_away: ReplicaSet,
 }
 
 /// What a fault may wait for.

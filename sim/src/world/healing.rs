@@ -22,6 +22,7 @@ impl World {
         core.recovery.phases.set_limits(core.limits());
         core.recovery.phases.enter(phase, core.now);
         core.note_how_they_stay_away();
+        core.prolong_idle_cuts();
         core.triggers.clear();
         core.sites.heal();
         core.nodes.iter_mut().for_each(|node| node.next_message = None);

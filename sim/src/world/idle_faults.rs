@@ -1,6 +1,6 @@
 //! Tells which faults of servers have had an effect. A partition between silent nodes has none, and has tested nothing.
 
-use crate::base::ids::ReplicaId;
+use crate::base::ids::{ReplicaId, ReplicaSet};
 use crate::observers::exercised::{Awaited, IdleFault};
 use crate::plan::ActionKind;
 use crate::world::core::Core;
@@ -27,7 +27,15 @@ impl Core {
     /// An action was carried out.
     pub(super) fn await_effect(&mut self, action: u16, what: &ActionKind, target: Option<ReplicaId>) {
         if let Some(awaits) = self.deployment().and_then(|_| awaited_by(what)) {
-            self.trace.exercised.idle.push(IdleFault { action, awaits, target });
+            self.trace.exercised.idle.push(IdleFault { action, awaits, target, keeps_away: ReplicaSet::default() });
+        }
+    }
+
+    /// The faults end, but a cut can still be met for as long as its machines stay away.
+    pub(super) fn prolong_idle_cuts(&mut self) {
+        let away = self.phase().away().and(self.cut_off());
+        for fault in self.trace.exercised.idle.iter_mut().filter(|it| self.faults.is_cut(it.action)) {
+            fault.keeps_away = away;
         }
     }
 
@@ -45,6 +53,7 @@ impl Core {
             ActionKind::DropMessage { .. } | ActionKind::DelayMessage { .. } | ActionKind::SilenceConnection { .. } => {
                 it.target == Some(from) && !self.have_faults_ended()
             }
+            _ if self.phase().is_failover() => it.keeps_away.has(from) || it.keeps_away.has(to),
             _ => self.faults.affects(it.action, from, to),
         };
         let idle = self.trace.exercised.idle.iter().filter(|it| it.awaits != what || !is_met(it));

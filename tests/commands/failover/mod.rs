@@ -114,6 +114,19 @@ fn a_node_stays_away_as_its_last_fault_has_left_it() {
 }
 
 #[test]
+fn a_cut_that_packets_meet_only_in_the_failover_phase_has_had_an_effect() {
+    let lab = Lab::new();
+    let then_heal = |fault| format!("{fault} }}\n[[actions]]\nwhat = 'Heal'\nwhen = {{ At = '500001us'");
+    let cut = then_heal("Isolate = { target = { Replica = 0 }, duration = '60s' }");
+    lab.shows(&with_app(3, "survives = 1", "none"), &cut, 0, "with 1 injected fault");
+    // These end with the faults.
+    let loss = then_heal("Loss = { per_mille = 1000, duration = '60s' }");
+    for (keys, fault) in [("", cut), ("survives = 1", loss)] {
+        lab.shows(&with_app(3, keys, "none"), &fault, 0, "no packet, call or thread met it");
+    }
+}
+
+#[test]
 fn the_key_at_the_top_counts_the_nodes_of_all_roles() {
     Lab::new().shows(&format!("survives = 1\n{}", with_app(3, "", "clings")), CRASH, 1, NO_FAILOVER);
 }
