@@ -36,7 +36,9 @@ fn signals_end_a_campaign_with_its_reports() {
 fn an_interrupted_replay_leaves_no_temporary_file() {
     let (here, temporary) = (directory(), directory());
     let file = deadly(here.path(), "hang");
-    let mut command = Command::new(program());
+    // A shell starts a job in the background with SIGINT ignored, and the replay would inherit that.
+    let mut command = Command::new("env");
+    command.arg("--default-signal=INT").arg(program());
     command.args(["repro", &file, "--time-limit", "1h"]).current_dir(&here).env("TMPDIR", temporary.path());
     let mut child = command.spawn().expect("it starts");
     // The process that replays has its threads only once it has read its arguments.
