@@ -1,5 +1,5 @@
 //! `vopr new`: begins a crate that tests a system of one's own. Its code is that of a working example, to be replaced part by
-//! part: `templates/` links to the sources of this repository's own systems.
+//! part: `templates/` links to the sources and the manifests of this repository's own systems.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -65,11 +65,23 @@ struct Example {
     /// The type of its replicas.
     replica: &'static str,
     files: &'static [(&'static str, &'static str)],
-    dependencies: &'static str,
+    /// The `Cargo.toml` with which this repository builds these files.
+    manifest: &'static str,
     /// What finds its planted bug.
     campaign: &'static str,
     /// The known bugs of the library, after the version that its adapter reports.
     known: Option<(&'static str, &'static str)>,
+}
+
+impl Example {
+    /// The lines of its dependencies, without vopr's own crates and the earlier versions of a library, which no file names.
+    fn dependencies(&self) -> String {
+        let lines = self.manifest.lines().skip_while(|line| *line != "[dependencies]").skip(1);
+        let table = lines.take_while(|line| !line.starts_with('['));
+        let wanted = table
+            .filter(|line| !line.is_empty() && !line.contains("workspace = true") && !line.starts_with("earlier-"));
+        wanted.flat_map(|line| [line, "\n"]).collect()
+    }
 }
 
 macro_rules! sources {
@@ -89,33 +101,28 @@ impl Kind {
             Kind::BlackBox => Example {
                 replica: "Replica",
                 files: sources!("black-box": "lib.rs"),
-                dependencies: "",
+                manifest: "",
                 campaign: "gray_network --bug stale-reads",
                 known: None,
             },
             Kind::StateMachine => Example {
                 replica: "PrimaryBackup",
                 files: sources!("state-machine": "lib.rs" "counted_on.rs" "locks.rs" "record.rs" "replica.rs"),
-                dependencies: "blake3 = { version = \"1.8.7\", default-features = false }\ncrc32fast = \"1.5.5\"\n",
+                manifest: include_str!("../../templates/state-machine/manifest.toml"),
                 campaign: "crash_recovery --bug ship-before-durable",
                 known: None,
             },
             Kind::Library => Example {
                 replica: "OmniPaxos",
                 files: sources!("library": "lib.rs" "adapter.rs" "duties.rs" "links.rs" "storage.rs" "version.rs"),
-                dependencies: "omnipaxos = { version = \"0.2.4\", default-features = false, features = [\"serde\"] }\n\
-                               serde = { version = \"1.0.229\", features = [\"derive\", \"rc\"] }\n",
+                manifest: include_str!("../../templates/library/manifest.toml"),
                 campaign: "crash_recovery --bug sync-left-out",
                 known: Some(("0.2.4", include_str!("../../templates/library/known.toml"))),
             },
             Kind::Async => Example {
                 replica: "OpenRaft",
                 files: sources!("async": "lib.rs" "content.rs" "members.rs" "moment.rs" "network.rs" "node.rs" "runtime.rs" "storage.rs" "store.rs" "types.rs"),
-                dependencies: "openraft = { version = \"=0.9.25\", features = [\"serde\", \"storage-v2\"] }\n\
-                               postcard = { version = \"1.1.3\", default-features = false, features = [\"alloc\"] }\n\
-                               rand = { version = \"0.8.5\", default-features = false }\n\
-                               serde = { version = \"1.0.229\", features = [\"derive\", \"rc\"] }\n\
-                               tokio = { version = \"1.54.1\", default-features = false, features = [\"sync\"] }\n",
+                manifest: include_str!("../../templates/async/manifest.toml"),
                 campaign: "crash_recovery --bug answered-before-durable",
                 known: Some(("0.9.25", include_str!("../../templates/async/known.toml"))),
             },
@@ -123,13 +130,7 @@ impl Kind {
                 replica: "Validator",
                 files: sources!("bft": "lib.rs" "bugs.rs" "consensus.rs" "message.rs" "current/mod.rs" "current/context.rs" "current/convert.rs"
                     "current/effects.rs" "replica/mod.rs" "replica/catch_up.rs" "replica/duties.rs" "replica/timers.rs"),
-                dependencies: r#"async-trait = "0.1.92"
-malachite-consensus = { package = "arc-malachitebft-core-consensus", version = "=0.8.2", default-features = false }
-malachite-signing = { package = "arc-malachitebft-signing", version = "=0.8.2" }
-malachite-types = { package = "arc-malachitebft-core-types", version = "=0.8.2" }
-postcard = { version = "1.1.3", default-features = false, features = ["alloc"] }
-serde = { version = "1.0.229", features = ["derive", "rc"] }
-"#,
+                manifest: include_str!("../../templates/bft/manifest.toml"),
                 campaign: "bft_amnesia --bug lock-ignored",
                 known: Some(("0.8.2", include_str!("../../templates/bft/known.toml"))),
             },
@@ -316,7 +317,7 @@ pub(crate) fn check_name(name: &str) -> Result<(), Error> {
 
 fn manifest(origin: &Origin, name: &str, kind: Kind, example: &Example) -> String {
     let vopr = origin.dependency(if kind == Kind::Async { &["async"] } else { &[] });
-    let (dependencies, profiles) = (example.dependencies, profiles::of_adapter());
+    let (dependencies, profiles) = (example.dependencies(), profiles::of_adapter());
     format!(
         r#"[package]
 name = "{name}"
