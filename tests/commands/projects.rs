@@ -154,6 +154,29 @@ fn a_project_gets_the_compilers_wrapper_and_keeps_its_configuration() {
     assert!(config("configured/vopr").is_empty());
 }
 
+/// This repository builds the examples' files only with the versions and features of their own systems.
+#[test]
+fn a_new_crate_has_the_libraries_that_its_example_is_built_with() {
+    let here = directory();
+    let dependencies = |folder: PathBuf| -> toml::Table {
+        let text = fs::read_to_string(folder.join("Cargo.toml")).expect("it is there");
+        text.parse::<toml::Table>().expect("TOML")["dependencies"].as_table().expect("a table").clone()
+    };
+    for (kind, system) in
+        [("state-machine", "primary-backup"), ("library", "omnipaxos"), ("async", "openraft"), ("bft", "malachite")]
+    {
+        vopr(here.path(), &format!("new my-{kind} --kind {kind}")).assert().code(0);
+        let project = here.path().join(format!("my-{kind}"));
+        let code: String = contents(&project.join("src")).into_values().collect();
+        let mut needed = dependencies(crate::repository::tidy::root().join("systems").join(system));
+        needed.retain(|name, it| it.get("workspace").is_none() && code.contains(&(name.replace('-', "_") + "::")));
+        let mut written = dependencies(project);
+        written.retain(|name, _| !["vopr", "serde_json"].contains(&name));
+        assert!(!needed.is_empty());
+        assert_eq!(written, needed, "{kind}");
+    }
+}
+
 #[test]
 fn the_manifests_name_the_source_of_vopr_and_an_incomplete_lock_file_is_reported() {
     let here = directory();
