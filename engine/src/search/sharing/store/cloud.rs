@@ -53,7 +53,7 @@ impl Bucket {
             // Only the innermost error says why a connection failed.
             let first: &dyn std::error::Error = &error;
             let causes = std::iter::successors(Some(first), |error| error.source());
-            let (words, cause) = (error.to_string(), causes.last().map(ToString::to_string).unwrap_or_default());
+            let (words, cause) = (error.to_string(), causes.last().map_or_default(ToString::to_string));
             io::Error::new(kind, if words.contains(&cause) { words } else { format!("{cause}: {words}") })
         })
     }
