@@ -169,7 +169,7 @@ fn a_new_crate_has_the_libraries_that_its_example_is_built_with() {
         let project = here.path().join(format!("my-{kind}"));
         let code: String = contents(&project.join("src")).into_values().collect();
         let mut needed = dependencies(crate::repository::tidy::root().join("systems").join(system));
-        needed.retain(|name, it| it.get("workspace").is_none() && code.contains(&(name.replace('-', "_") + "::")));
+        needed.retain(|name, it| it.get("workspace").is_none() && code.contains(&name.replace('-', "_")));
         let mut written = dependencies(project);
         written.retain(|name, _| !["vopr", "serde_json"].contains(&name));
         assert!(!needed.is_empty());
