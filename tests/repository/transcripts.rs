@@ -101,7 +101,11 @@ fn many_machines() {
 #[test]
 #[cfg(feature = "primary-backup")]
 fn assertions() {
-    transcript("assertions", directory().path(), &[(0, &[]), (0, &["properties of", " always ", " sometimes "])]);
+    transcript(
+        "assertions",
+        directory().path(),
+        &[(0, &[]), (0, &["assertions of the system", " always ", " sometimes "])],
+    );
 }
 
 #[test]
