@@ -8,6 +8,7 @@
 use kimberlite_kernel::Command;
 use kimberlite_types::Hash;
 use kimberlite_vsr::{CommitNumber, LogEntry, Message, MessagePayload as Payload, OpNumber, ViewNumber};
+use sim::base::checking::checking;
 use sim::{Field, How, Liar, Lie, LieClass, ReplicaSet};
 
 use crate::members::{self, key};
@@ -29,6 +30,11 @@ fn is_about_order(lie: Lie) -> bool {
 
 /// The changed message and the class of the lie; `None` if the lie does not apply to the message.
 pub fn tamper(message: &Message, lie: Lie, liar: &mut Liar) -> Option<(Message, LieClass)> {
+    // Building so many entries takes longer than a whole run, and must not look like a hang of the crate.
+    if is_about_size(lie) { checking(|| falsify(message, lie, liar)) } else { falsify(message, lie, liar) }
+}
+
+fn falsify(message: &Message, lie: Lie, liar: &mut Liar) -> Option<(Message, LieClass)> {
     let mut lied = message.clone();
     match lie.field {
         // A message that is meant for the liar itself.
@@ -293,5 +299,20 @@ mod tests {
             assert!(lied.verify(&key(lied.from.as_u8()).verifying_key()).is_err(), "{field:?} {how:?}");
         }
         assert!(tamper(&message, lie(Field::Tail, How::Truncate), liar).is_none(), "a Commit has no tail");
+    }
+
+    #[test]
+    fn the_time_for_an_oversized_log_is_not_that_of_the_crate() {
+        thread_local!(static MARKS: std::cell::RefCell<Vec<bool>> = const { std::cell::RefCell::new(Vec::new()) });
+        sim::base::checking::listen_to_checks(|mark| MARKS.with_borrow_mut(|marks| marks.push(mark)));
+        let start =
+            kimberlite_vsr::StartView::new(ViewNumber::new(2), OpNumber::new(0), CommitNumber::ZERO, Vec::new());
+        let message = Message::broadcast(ReplicaId::new(2), Payload::StartView(start));
+        let liar = &mut Liar::new(sim::ReplicaId(2), 5, [0; 32]);
+        for (how, marks) in [(How::Increase, &[true, false][..]), (How::Corrupt, &[])] {
+            let lie = Lie { kind: MessageKind::StartView, field: Field::Tail, how, amount: 1, to: None, count: 1 };
+            assert!(tamper(&message, lie, liar).is_some());
+            assert_eq!(MARKS.take(), marks);
+        }
     }
 }
