@@ -76,6 +76,29 @@ fn check(bug: &str, how: &str) {
     assert!(kmb_files(&here.path().join("none")).is_empty(), "nothing is kept of an input that does no harm");
 }
 
+/// A run may die behind a known bug, at which it would end without the list.
+#[test]
+fn printed_commands_keep_the_known_bugs_and_the_limits() {
+    let here = directory();
+    write_deadly(&here.path().join(FIRST_INPUT));
+    std::fs::write(here.path().join("our list.toml"), "").expect("written");
+    let commands = |line: &str, code: i32| {
+        let printed = crate::support::stdout(dying(here.path(), line).args(["--known", "our list.toml"]), code);
+        printed
+            .lines()
+            .filter(|line| line.contains("dying repro") || line.contains("dying fuzz"))
+            .map(String::from)
+            .collect::<Vec<_>>()
+    };
+    for search in ["fuzz baseline --runs 400 --stop-on-first", "run --scenario baseline -n 20"] {
+        let printed = commands(&format!("{search} --system dying --bug hang --seed 1 --time-limit 1s"), 1);
+        let keeps = |line: &String| line.contains(" --known 'our list.toml'") && line.contains(" --time-limit 1s");
+        assert!(!printed.is_empty() && printed.iter().all(keeps), "{printed:?}");
+    }
+    let next = commands("run --scenario baseline -n 2 --seed 1", 0).concat();
+    assert!(next.ends_with(" fuzz --known 'our list.toml' --time 10m"), "{next}");
+}
+
 #[test]
 fn an_abort_becomes_a_failure_file() {
     check("abort", "signal");

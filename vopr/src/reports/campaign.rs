@@ -6,7 +6,7 @@ use std::path::Path;
 
 use crate::reports::results::{Ending, Found, Own, Part, Results};
 use crate::reports::unchecked::UncheckedReport;
-use crate::reports::{known, notes};
+use crate::reports::{known, notes, typed};
 use engine::base::format;
 use engine::base::verdict::{Check, Doubt};
 use engine::campaigns::finding::Smaller;
@@ -88,6 +88,7 @@ fn part(campaign: &Campaign, summary: &Summary, target: &Target, share: &Share) 
             (None, Some(input)) => Some(replay_input(input, &death.target, campaign.system, &campaign.bugs)),
             (None, None) => None,
         };
+        let replay = replay.map(|command| command + &typed::known_and_limits());
         let _ = writeln!(why, "a worker died {}", death.how());
         if let Some(replay) = &replay {
             let _ = writeln!(why, "    {replay}");

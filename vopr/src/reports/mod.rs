@@ -37,6 +37,7 @@ mod run;
 mod sarif;
 pub(crate) mod scenario;
 mod summary;
+mod typed;
 pub(crate) mod unchecked;
 mod untested;
 

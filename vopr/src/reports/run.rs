@@ -9,6 +9,7 @@ use sim::invariants::check_filter::ONLY;
 
 use crate::reports::results::{Ending, Found, Own, Part, Results};
 use crate::reports::scenario::{self, DeathReport, FailureReport, ScenarioReport, ScenarioVerdict, VacuousRun};
+use crate::reports::typed;
 use crate::reports::unchecked::UncheckedReport;
 use crate::reports::{known, notes};
 use engine::base::clock::Clock;
@@ -91,7 +92,7 @@ fn part(exploration: &Exploration, limits: Limits, scenario: &Scenario, report: 
     let findings: Vec<Found> = report.failures.iter().filter_map(found).collect();
     let remarks = remarks(exploration, limits, scenario, report);
     let replay = |death: &DeathReport| match (&death.file, &death.seed) {
-        (Some(file), _) => Some(format::replay(file) + &limits.options()),
+        (Some(file), _) => Some(format::replay(file) + &options(limits)),
         (None, Some(seed)) => Some(command(exploration, limits, scenario, seed)),
         (None, None) => None,
     };
@@ -132,7 +133,7 @@ fn remarks(exploration: &Exploration, limits: Limits, scenario: &Scenario, repor
     if let Some(DeathReport { how, seed, file }) = &report.death {
         let _ = writeln!(text, "{name}: {} ({how})", styled(BAD, "the system, or vopr, died"));
         let _ = match (file, seed) {
-            (Some(file), _) => writeln!(text, "    {}{}", format::replay(file), limits.options()),
+            (Some(file), _) => writeln!(text, "    {}{}", format::replay(file), options(limits)),
             (None, Some(seed)) => writeln!(text, "    {}", command(exploration, limits, scenario, seed)),
             (None, None) => writeln!(text, "    none of the runs that were under way died when it was repeated"),
         };
@@ -192,6 +193,11 @@ fn command(exploration: &Exploration, limits: Limits, scenario: &Scenario, seed:
         let names = classes.iter().filter_map(|class| Some(class.to_possible_value()?.get_name().to_string()));
         format!(" --faults {}", names.collect::<Vec<_>>().join(","))
     };
-    let (faults, limits) = (exploration.faults.as_ref().map_or(String::new(), classes), limits.options());
+    let (faults, limits) = (exploration.faults.as_ref().map_or(String::new(), classes), options(limits));
     format!("{} run {which} --seed {seed} --iterations 1{system}{bugs}{faults}{ignored}{limits}", format::program())
+}
+
+/// The options without which a repeated run may end in another way.
+fn options(limits: Limits) -> String {
+    typed::known() + &limits.options()
 }

@@ -2,9 +2,11 @@
 
 use std::fmt::Write;
 
+use crate::reports::campaign::replay_input;
 use crate::reports::finding::{self, labelled};
 use crate::reports::functions;
 use crate::reports::results::{Found, Results};
+use crate::reports::typed;
 use crate::reports::{known, notes, pairs};
 use engine::base::table::Table;
 use engine::base::terminal::{BAD, DOUBTFUL, GOOD, count, grouped, shown_rate, styled};
@@ -56,15 +58,10 @@ pub(super) fn details(results: &Results, campaign: &Campaign, summary: &Summary,
     text.push_str(&known::text(&results.known, campaign.system.wording(), verbose));
     for death in &summary.deaths {
         let _ = writeln!(text, "{} died {}", styled(DOUBTFUL, "a worker"), death.how());
-        if let Some(input) = &death.input {
-            let _ = writeln!(
-                text,
-                "    {}",
-                crate::reports::campaign::replay_input(input, &death.target, campaign.system, &campaign.bugs)
-            );
-        }
-        if let Some(file) = &death.file {
-            let _ = writeln!(text, "    {}", format::replay(file));
+        let of_input = |input| replay_input(input, &death.target, campaign.system, &campaign.bugs);
+        for command in death.input.as_deref().map(of_input).into_iter().chain(death.file.as_deref().map(format::replay))
+        {
+            let _ = writeln!(text, "    {command}{}", typed::known_and_limits());
         }
     }
     text.extend(results.parts.iter().map(|part| part.remarks.as_str()));

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use crate::reports::results::{Own, Results};
+use crate::reports::typed;
 use crate::suites::share;
 use engine::base::{format, text};
 use engine::cases::crash;
@@ -33,10 +34,6 @@ fn show(results: &Results) -> Option<(&'static str, String)> {
     Some(("see a known bug step by step", format::about("explain", file)))
 }
 
-fn typed() -> impl Iterator<Item = String> {
-    std::env::args_os().skip(1).map(|it| it.to_string_lossy().into_owned())
-}
-
 /// What follows a pass, or a campaign that was too short for one run.
 fn search_on(results: &Results) -> Option<(&'static str, String)> {
     let is_green = results.check.is_green();
@@ -44,15 +41,11 @@ fn search_on(results: &Results) -> Option<(&'static str, String)> {
         let name = results.system.0;
         let system = || (name != default_system().name).then(|| format!(" --system {name}"));
         let system = text::system_file_option().or_else(system).unwrap_or_default();
-        let purpose = if results.known.is_empty() {
-            "search for rarer bugs"
-        } else {
-            "search for rarer bugs, with the same list of known bugs"
-        };
-        return is_green.then(|| (purpose, format!("{} fuzz{system} --time 10m", text::program())));
+        let command = format!("{} fuzz{system}{} --time 10m", text::program(), typed::known());
+        return is_green.then_some(("search for rarer bugs", command));
     };
     let is_unfinished = results.unchecked.cut_off.iter().any(|it| it.runs.kind == "unfinished");
-    (is_green || is_unfinished).then(|| ("search for longer", longer(typed(), summary.elapsed)))
+    (is_green || is_unfinished).then(|| ("search for longer", longer(typed::words(), summary.elapsed)))
 }
 
 /// The typed command with more time, and with a fresh seed.
