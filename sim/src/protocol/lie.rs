@@ -144,6 +144,11 @@ impl Lie {
         };
         (lied != value).then_some(lied)
     }
+
+    /// Whether the lie makes a log about as long as a message may be, or longer.
+    pub fn is_about_size(&self) -> bool {
+        self.field == Field::Tail && matches!(self.how, How::Huge | How::Increase | How::Decrease)
+    }
 }
 
 impl fmt::Display for Lie {

@@ -4,7 +4,7 @@ use sim::observers::mark::Phase;
 use sim::protocol::observation::{DropReason, Fault};
 use sim::{ActionKind, Case, Field, How, Mark, MessageKind, Part};
 
-use crate::{new_messages, tamper};
+use crate::new_messages;
 
 const NO_DISK: &str = "what a replica keeps is in its memory: a crash leaves the committed log, no disk";
 
@@ -114,7 +114,7 @@ pub fn adapt(case: &mut Case) {
     // A message with 10,000 entries takes as long as a whole run, and a few of them show all there is to see.
     for action in &mut case.actions {
         if let ActionKind::Lie(lie) = &mut action.what
-            && tamper::is_about_size(*lie)
+            && lie.is_about_size()
         {
             lie.count = lie.count.min(if lie.how == How::Increase { 4 } else { 2 });
         }

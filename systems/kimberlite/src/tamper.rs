@@ -19,11 +19,6 @@ use crate::steps::contradiction::{ENTRIES_MAX, contradiction};
 /// A number that is larger than any in a run, and small enough to count up to.
 const LARGE: u64 = 1 << 14;
 
-/// Whether the lie makes a log about as long as the crate allows.
-pub fn is_about_size(lie: Lie) -> bool {
-    lie.field == Field::Tail && matches!(lie.how, How::Huge | How::Increase | How::Decrease)
-}
-
 fn is_about_order(lie: Lie) -> bool {
     (lie.field, lie.how) == (Field::Tail, How::Corrupt)
 }
@@ -31,7 +26,7 @@ fn is_about_order(lie: Lie) -> bool {
 /// The changed message and the class of the lie; `None` if the lie does not apply to the message.
 pub fn tamper(message: &Message, lie: Lie, liar: &mut Liar) -> Option<(Message, LieClass)> {
     // Building so many entries takes longer than a whole run, and must not look like a hang of the crate.
-    if is_about_size(lie) { checking(|| falsify(message, lie, liar)) } else { falsify(message, lie, liar) }
+    if lie.is_about_size() { checking(|| falsify(message, lie, liar)) } else { falsify(message, lie, liar) }
 }
 
 fn falsify(message: &Message, lie: Lie, liar: &mut Liar) -> Option<(Message, LieClass)> {
@@ -184,7 +179,7 @@ fn log(
         _ if entries.len() > ENTRIES_MAX / 2 => None,
         _ => {
             let before = op_number.as_u64().saturating_sub(entries.len() as u64);
-            if is_about_size(lie) || is_about_order(lie) {
+            if lie.is_about_size() || is_about_order(lie) {
                 // A log with one entry too many, or with two in the wrong order, has no other flaw.
                 let length = match lie.how {
                     How::Increase => ENTRIES_MAX + 1,

@@ -83,9 +83,10 @@ pub fn test_input(target: &str, input: &[u8]) -> i32 {
             counters::publish_unique();
         } else if *IS_MERGING {
             merge(target, input);
-        } else {
-            run(target, input);
+        } else if run(target, input) {
             conclude(false);
+        } else {
+            return -1;
         }
         return 0;
     };

@@ -18,8 +18,8 @@ use std::cell::{Cell, RefCell};
 use std::fmt::{self, Write};
 use std::path::{Path, PathBuf};
 
-use sim::Case;
 use sim::invariants::process::no_panic;
+use sim::{ActionKind, Case};
 
 use crate::base::error::Error;
 use crate::base::{format, terminal};
@@ -69,6 +69,10 @@ macro_rules! libfuzzer_hooks {
     };
 }
 
+/// One oversized message can take longer to make than a whole run, and libFuzzer's `-timeout` counts that time. With
+/// many more of these lies in a case, it would report vopr's own work as a hang.
+const LIES_ABOUT_SIZE_MAX: usize = 12;
+
 struct RunningTarget {
     executor: Executor,
     target: Target,
@@ -88,12 +92,12 @@ thread_local! {
     static ENTRY: RefCell<Option<RunningTarget>> = const { RefCell::new(None) };
 }
 
-/// Runs one input of a target, and reports to libFuzzer which states it reached.
+/// Runs one input of a target, and reports to libFuzzer which states it reached. Returns whether it was run.
 ///
 /// # Panics
 /// If the input breaks an invariant that is owed, or if the target or an environment variable has an unknown name.
-pub fn run(target: &str, input: &[u8]) {
-    with_entry(target, |entry| entry.run(input, counters::publish)).unwrap_or_else(|error| panic!("{error}"));
+fn run(target: &str, input: &[u8]) -> bool {
+    with_entry(target, |entry| entry.run(input, counters::publish)).unwrap_or_else(|error| panic!("{error}"))
 }
 
 /// Runs one input of a target or of a format, and passes the reached slots of the coverage map to `publish`. For
@@ -200,6 +204,10 @@ pub fn replayed_on(system: &SystemEntry, input: &[u8], directory: &Path, is_name
     Err(Error::usage(format!("the input was found on {other} ({file}); add --system {other}, or --system {name}")))
 }
 
+fn lies_about_size(case: &Case) -> usize {
+    case.actions.iter().filter(|action| matches!(action.what, ActionKind::Lie(lie) if lie.is_about_size())).count()
+}
+
 fn is_of_input(kmb: &Failure, input: &[u8]) -> bool {
     matches!(&kmb.origin, Origin::Fuzz { input: found, .. } if found == input)
 }
@@ -274,9 +282,12 @@ impl RunningTarget {
         file.map_or_else(|error| format!("not saved: {error}"), |file| self.settings.replay_of_file(&file))
     }
 
-    /// Runs an input of libFuzzer.
-    fn run(&mut self, input: &[u8], publish: fn(&[u32])) {
+    /// Runs an input of libFuzzer, unless it is a mutation with too many oversized messages. Returns whether it was run.
+    fn run(&mut self, input: &[u8], publish: fn(&[u32])) -> bool {
         let case = self.target.decoded(&self.settings.bugs, input);
+        if self.is_searching && lies_about_size(&case.case) > LIES_ABOUT_SIZE_MAX {
+            return false;
+        }
         let mut run = if self.is_searching { self.executor.search(case) } else { self.executor.run_once(case) };
         run.confirm(u64::MAX);
         self.opening.ran(input);
@@ -290,13 +301,14 @@ impl RunningTarget {
         // Each process begins with the empty input, so it would never get to a mutation if that crashed again.
         let is_saved = |cause| self.settings.equivalent(&run.case, cause).is_some();
         if self.is_restarted && !self.is_searching && run.result.cause().is_some_and(is_saved) {
-            return;
+            return true;
         }
         match &self.minimized {
             Some((_, wanted)) if run.result.cause().is_some_and(|it| *wanted != End::Violates(it.id())) => {}
             Some(_) => self.settings.crash_if_failed(&self.target.name, &run),
             None => self.settings.count(&self.target.name, &run),
         }
+        true
     }
 
     /// Runs an input in a new engine. A used engine skips the events before a snapshot, has grown its buffers already, and drops
@@ -370,6 +382,10 @@ impl Settings {
 mod tests {
     use std::panic::{AssertUnwindSafe, catch_unwind};
 
+    use sim::plan::codec;
+    use sim::plan::every::Every;
+    use sim::{Action, Field, How, Lie, MessageKind, Plan};
+
     use super::*;
     use crate::base::project::Project;
     use crate::stored::known::{self, Known};
@@ -415,6 +431,24 @@ mod tests {
         assert!(crash_of(&mut entry).is_some() && crash_of(&mut entry).is_none());
         entry.is_searching = true;
         assert!(crash_of(&mut entry).is_some());
+    }
+
+    #[test]
+    fn a_search_leaves_out_an_input_with_many_oversized_messages_and_a_replay_runs_it() {
+        let directory = tempfile::tempdir().unwrap();
+        let mut entry = entry(directory.path());
+        entry.settings.bugs.clear();
+        entry.target = Target::find(&REFERENCE, "byzantine_oversized_start_view", None).unwrap();
+        let [few, many] = [2, 24].map(|times| {
+            let (kind, field, how) = (MessageKind::StartView, Field::Tail, How::Huge);
+            let what = ActionKind::Lie(Lie { kind, field, how, amount: 1, to: None, count: 1 });
+            let rule = Action { when: Every { gap: 1, times, ..Every::default() }.into(), what };
+            codec::encode(&Plan { actions: vec![rule], ..Plan::default() })
+        });
+        assert!(entry.run(&many, |_| ()));
+        entry.is_searching = true;
+        assert!(entry.run(&few, |_| ()));
+        assert!(!entry.run(&many, |_| panic!("it has run")));
     }
 
     #[test]

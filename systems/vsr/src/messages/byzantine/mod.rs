@@ -247,7 +247,7 @@ fn start_view(body: &mut StartView, lie: Lie, liar: &mut Liar) -> Option<LieClas
         Field::RangeEnd => change_number(&mut body.start_op, lie)?,
         Field::Nonce => change_number(&mut body.number, lie)?,
         Field::Reasons => return proofs::change_reasons(body, lie, liar),
-        Field::Tail if matches!(lie.how, How::Huge | How::Increase | How::Decrease) => pad(body, lie),
+        _ if lie.is_about_size() => pad(body, lie),
         _ => {
             let (log, _) = entries::change_list(&body.log, lie, liar, body.view.saturating_sub(1))?;
             body.op = body.base.op + log.len() as u64;
