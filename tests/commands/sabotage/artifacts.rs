@@ -1,5 +1,6 @@
 //! What a target of cargo-fuzz leaves of a crash or a corpus: with the calls that `cargo fuzz` makes.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
@@ -64,8 +65,15 @@ fn a_merge_keeps_the_inputs_for_which_it_has_no_time() {
         let input = codec::encode(&Plan { actions: vec![branch], ..Plan::default() });
         fs::write(here.join(format!("all/{number}")), input).unwrap();
     }
-    let merge = sabotaged("sabotage_target", here, "", "-merge=1 kept all").env("VOPR_REPLAY_SECONDS", "1").output();
+    let line = "-merge=1 -merge_control_file=control kept all";
+    let merge = sabotaged("sabotage_target", here, "", line).env("VOPR_REPLAY_SECONDS", "1").output();
     let said = String::from_utf8(merge.unwrap().stderr).unwrap();
     let skipped = said.split_once("and skipped ").expect(&said).1.split(' ').next().unwrap();
     assert!(here.join("kept").read_dir().unwrap().count() >= skipped.parse().unwrap(), "{said}");
+    // For a set cover, which no limit bounds, libFuzzer would list all features of each input.
+    let control = fs::read_to_string(here.join("control")).unwrap();
+    let lists = control.lines().filter_map(|line| line.strip_prefix("FT "));
+    let features: Vec<_> = lists.flat_map(|list| list.split_whitespace().skip(1)).collect();
+    assert!(!features.is_empty());
+    assert_eq!(features.iter().collect::<BTreeSet<_>>().len(), features.len());
 }

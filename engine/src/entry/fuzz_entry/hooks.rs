@@ -51,14 +51,14 @@ pub unsafe fn initialize(target: &str, setup: Setup, count: *mut c_int, argument
     let opening = Opening::of(target, std::env::args_os());
     or_exit(opening.and_then(|opening| with_entry(target, |entry| entry.opening = opening)));
     let mut flags = FLAGS.to_vec();
-    if std::env::args_os().any(|argument| argument == "-merge=1") {
-        // Otherwise, each input would stay that has one feature more than all shorter ones.
-        flags.push(c"-set_cover_merge=1");
-    }
     let head = or_exit(with_entry(target, |entry| head_file(&system_folder(&entry.settings.directory), target)));
     if or_exit(pace::begin(&head)) {
         // libFuzzer would take the skipped inputs for those of another process, and run them after all.
         flags.push(c"-reload=0");
+    } else if std::env::args_os().any(|argument| argument == "-merge=1") {
+        // Otherwise, each input would stay that has one feature more than all shorter ones. A merge with a limit goes
+        // without this, since it takes time in proportion to the square of the number of inputs.
+        flags.push(c"-set_cover_merge=1");
     }
     // libFuzzer has no hook for the end of its runs.
     atexit(conclude_at_exit);
