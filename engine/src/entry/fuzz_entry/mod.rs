@@ -70,7 +70,7 @@ macro_rules! libfuzzer_hooks {
 }
 
 /// One oversized message can take longer to make than a whole run, and libFuzzer's `-timeout` counts that time. With
-/// many more of these lies in a case, it would report vopr's own work as a hang.
+/// many more lies about size in a case, it would report vopr's own work as a hang.
 const LIES_ABOUT_SIZE_MAX: usize = 12;
 
 struct RunningTarget {
@@ -282,7 +282,7 @@ impl RunningTarget {
         file.map_or_else(|error| format!("not saved: {error}"), |file| self.settings.replay_of_file(&file))
     }
 
-    /// Runs an input of libFuzzer, unless it is a mutation with too many oversized messages. Returns whether it was run.
+    /// Runs an input of libFuzzer, unless it is a mutation with too many oversized messages. Returns whether it ran.
     fn run(&mut self, input: &[u8], publish: fn(&[u32])) -> bool {
         let case = self.target.decoded(&self.settings.bugs, input);
         if self.is_searching && lies_about_size(&case.case) > LIES_ABOUT_SIZE_MAX {
